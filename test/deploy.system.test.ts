@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { describe, expect, it } from "vitest";
-import { launcher, runNode } from "./support/command.ts";
+import { runCommand } from "./support/terminal.ts";
 import { deploy, manifest, manifests, root, text } from "./support/deployment.ts";
 import { folderWith } from "./support/saved.ts";
 import { clusterOf, NodeProcess, written } from "./support/cluster.ts";
@@ -73,14 +73,8 @@ describe.runIf(available("openssl", "version"))("certificates.sh", () => {
     const nodes = [new NodeProcess("replica", 0, file), new NodeProcess("load", 0, file)];
     try {
       await Promise.all(nodes.map((node) => node.listening()));
-      const run = await runNode(
-        [
-          launcher,
-          ..."run --duration 200ms --warmup 0s --clients 1 --json --no-report --out out --cluster".split(" "),
-          file,
-        ],
-        scratch,
-      );
+      const words = "run --duration 200ms --warmup 0s --clients 1 --json --no-report --out out --cluster".split(" ");
+      const run = await runCommand([...words, file], scratch, { replies: 1 });
       expect([run.code, run.stderr]).toEqual([0, ""]);
     } finally {
       await Promise.all(nodes.map((node) => node.end("SIGKILL")));

@@ -8,8 +8,8 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { ClusterFile } from "../../src/bench/plan/cluster-file.ts";
 import type { ResultFile } from "../../src/bench/result/result.ts";
 import { clusterOf, NodeProcess, until, written } from "../support/cluster.ts";
-import { launcher, runNode, type Ended } from "../support/command.ts";
-import { runCommand, type CommandOptions } from "../support/terminal.ts";
+import { launcher, runNode, waitingFor, type Ended, type CommandOptions } from "../support/command.ts";
+import { runCommand } from "../support/terminal.ts";
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-cluster-")));
 const started: NodeProcess[] = [];
@@ -24,7 +24,7 @@ const start = (command: "replica" | "load", id: number, file: string): NodeProce
   return node;
 };
 
-const run = (file: string, words: string, options?: CommandOptions): Promise<Ended> =>
+const run = (file: string, words: string, options: CommandOptions = { replies: 1 }): Promise<Ended> =>
   runCommand(["run", "--cluster", file, "--no-report", ...words.split(" ")], folder, options);
 const short = "--duration 500ms --warmup 200ms --clients 2 --set think=1";
 /** The first few requests of this load are enough for `loaded`, however slow the machine is. */
@@ -69,7 +69,7 @@ describe.runIf(process.platform === "linux")("three replicas and two loads, with
     const severalWithinASecond = "--duration 100ms --warmup 0ms --clients 2 --repeat 4";
     for (const [number, words] of [severalWithinASecond, short].entries()) {
       const out = `served-${number}`;
-      const { code, stderr } = await run(file, `${words} --workload mixed --out ${out}`, { replies: 1 });
+      const { code, stderr } = await run(file, `${words} --workload mixed --out ${out}`);
       expect([code, stderr]).toEqual([0, ""]);
       for (const result of resultOf(out).runs) {
         expect(result).toMatchObject({ transport: "tcp", unknown: 0, gone: [], violations: [] });
@@ -84,7 +84,7 @@ describe.runIf(process.platform === "linux")("three replicas and two loads, with
     for (const out of ["one", "other"]) {
       const words = `run --cluster ${file} ${short} --no-report --out ${out}`;
       const { code, stderr } = await runNode(
-        ["--import", join(folder, "clock.mjs"), launcher, ...words.split(" ")],
+        ["--import", join(folder, "clock.mjs"), waitingFor({ replies: 1 }), launcher, ...words.split(" ")],
         folder,
       );
       expect([code, stderr]).toEqual([0, ""]);
@@ -130,9 +130,10 @@ describe.runIf(process.platform === "linux")("three replicas and two loads, with
   });
 
   it("go on without a replica that is killed; it is not checked, and the result says so", async () => {
-    const ended = run(file, `${bulky} --duration 4s --out killed`);
+    const ended = run(file, `${bulky} --duration 500ms --out killed`, { afterFile: "is-killed", replies: 10 });
     await loaded();
     await replicas[2]!.end("SIGKILL");
+    writeFileSync(join(folder, "is-killed"), "");
     const { code, stdout, stderr } = await ended;
     expect([code, stderr]).toEqual([0, "replica 2: its connection broke: the run goes on, and does not check it\n"]);
     expect(stdout).toContain("raft: checked without replica 2, which was down at the end");

@@ -6,9 +6,9 @@ import { afterEach, beforeEach, expect, it } from "vitest";
 import { readCluster } from "../../src/bench/plan/cluster-file.ts";
 import { freePorts } from "../../src/hosts/runtime/processes/ports.ts";
 import { NodeProcess, until, written } from "../support/cluster.ts";
-import { launcher, runNode } from "../support/command.ts";
+import { launcher, runNode, type CommandOptions } from "../support/command.ts";
 import { keysOf } from "../support/stored-keys.ts";
-import { runCommand, type CommandOptions } from "../support/terminal.ts";
+import { runCommand } from "../support/terminal.ts";
 import { wide } from "../support/wide.ts";
 
 let folder: string;

@@ -106,7 +106,7 @@ export default defineProtocol({
         "name: pause\nsteps:\n  - { at: 200ms, pause: { replica: leader, for: 300ms } }\n  - { at: 700ms, cut: [follower1, leader] }\n",
       );
       const words = `run -p ${protocol} --transport ${transport} --workload mixed --scenario pause.yaml --duration 1s --warmup 200ms --clients 2 --set think=10 --history --json --no-report --out paused-${transport}`;
-      const { code, stdout, stderr } = await runCommand(words.split(" "), folder);
+      const { code, stdout, stderr } = await runCommand(words.split(" "), folder, { repliesInWarmup: 20 });
       expect([code, stderr]).toEqual([0, ""]);
       for (const { faults, timeline, checks, unknown } of (JSON.parse(stdout) as ResultFile).runs) {
         expect(faults!.injected).toEqual({ pause: 1, cut: 1 });

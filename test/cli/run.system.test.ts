@@ -16,7 +16,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { ResultFile, RunResult } from "../../src/bench/result/result.ts";
-import { launcher, runNode, type Ended } from "../support/command.ts";
+import { launcher, runNode, waitingFor, type Ended } from "../support/command.ts";
 import { runCommand } from "../support/terminal.ts";
 import { expectRefusal } from "../support/refusal.ts";
 import { sampled } from "../support/wide.ts";
@@ -26,9 +26,9 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 /** `interrupt` sends Ctrl-C once it returns true. */
 const paxbench = (words: string, interrupt?: () => boolean): Promise<Ended> =>
-  runNode([launcher, ...words.split(" ")], folder, interrupt);
+  runNode([waitingFor({ replies: 1 }), launcher, ...words.split(" ")], folder, interrupt);
 
-const inTerminal = (words: string): Promise<Ended> => runCommand(words.split(" "), folder);
+const inTerminal = (words: string): Promise<Ended> => runCommand(words.split(" "), folder, { replies: 1 });
 
 const resultIn = (path: string): ResultFile =>
   JSON.parse(readFileSync(join(folder, path, "result.json"), "utf8")) as ResultFile;

@@ -7,12 +7,13 @@ import { folderWith } from "../support/saved.ts";
 import { runCommand } from "../support/terminal.ts";
 import { sampled } from "../support/wide.ts";
 
+// The partition leaves the old and the new leader a majority, so the transfer may take any time.
 const scenario = `name: steps
 steps:
   - { at: 0s, snapshot: S1 }
-  - { at: 200ms, transfer: 2 }
-  - { at: 1500ms, partition: [[0], [1, 2]] }
-  - { at: 1600ms, heal: all }
+  - { at: 0s, transfer: 2 }
+  - { at: 200ms, partition: [[1], [0, 2]] }
+  - { at: 300ms, heal: all }
 `;
 
 sampled(
@@ -27,8 +28,10 @@ sampled(
   const folder = folderWith({ "steps.yaml": scenario });
   const flags = `-p raft --transport ${transport} --durability ${durability} --scenario steps.yaml --out out --no-report`;
   const load =
-    "--warmup 1s --duration 2s --clients 1 --set think=10 --set electionTimeout=5000 --set requestTimeout=5000";
-  const { code, stdout } = await runCommand(["run", ...`${flags} ${load}`.split(" ")], folder);
+    "--warmup 200ms --duration 500ms --clients 1 --set think=10 --set electionTimeout=5000 --set requestTimeout=5000";
+  // A leader takes no requests during a transfer, so most of these replies come from its successor.
+  const options = { repliesInWarmup: 20, replies: 100 };
+  const { code, stdout } = await runCommand(["run", ...`${flags} ${load}`.split(" ")], folder, options);
   expect(code).toBe(0);
   expect(stdout).toMatch(/first leader S0[^]*\nleaders [^]*\nraft +S2 /);
   const [{ faults, leader, leaders }] = readResult("out", folder).runs;

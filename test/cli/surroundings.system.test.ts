@@ -10,7 +10,8 @@ import { afterAll, describe, expect, test } from "vitest";
 import { accidentOf } from "../../src/bench/result/accidents.ts";
 import type { ResultFile } from "../../src/bench/result/result.ts";
 import { until } from "../support/cluster.ts";
-import { launcher } from "../support/command.ts";
+import { launcher, waitingFor } from "../support/command.ts";
+import { runCommand } from "../support/terminal.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-surroundings-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -79,8 +80,8 @@ describe.skipIf(process.platform !== "linux")("a command", () => {
     const [code] = await start(`sweep ${journaled} --duration 1s --vary valueBytes=16000 --out full`, "ulimit -f 400;")
       .ended;
     expect([code, accidentsIn("full")]).toEqual([74, ["unwritable"]]);
-    const [resumed] = await start("sweep --resume full").ended;
-    expect([resumed, accidentsIn("full")]).toEqual([0, [null]]);
+    const resumed = await runCommand(["sweep", "--resume", "full", "--no-report"], folder, { replies: 1 });
+    expect([resumed.code, accidentsIn("full")]).toEqual([0, [null]]);
   });
 
   test("reports a suspension, and keeps its measurements after a hangup", async () => {
@@ -96,10 +97,12 @@ describe.skipIf(process.platform !== "linux")("a command", () => {
 
   test("goes on after a hangup if its output is a file, and without stderr", async () => {
     const { signal, ended } = start(
-      `run ${journaled} --set valueBytes=500 --duration 3s --out detached >log 2>/dev/full`,
+      `run ${journaled} --set valueBytes=500 --duration 1s --out detached >log 2>/dev/full`,
+      `NODE_OPTIONS="${waitingFor({ afterFile: "hung-up", replies: 30 })}"`,
     );
     await underLoad("detached");
     signal("SIGHUP");
+    writeFileSync(join(folder, "hung-up"), "");
     expect([(await ended)[0], accidentsIn("detached")]).toEqual([0, [null]]);
   });
 

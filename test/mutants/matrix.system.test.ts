@@ -6,7 +6,7 @@ import type { FuzzResult } from "../../src/cli/fuzz/result.ts";
 import type { ResultFile } from "../../src/bench/result/result.ts";
 import { until } from "../support/cluster.ts";
 import { Service } from "../support/service.ts";
-import type { CommandOptions } from "../support/terminal.ts";
+import type { CommandOptions } from "../support/command.ts";
 import { files, matrix, type Column, type Row } from "./matrix.ts";
 import { withTerminal, type Terminal } from "./terminal.ts";
 import { rowsWith, sampled, wide } from "../support/wide.ts";

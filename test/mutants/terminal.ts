@@ -2,8 +2,8 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Ended } from "../support/command.ts";
-import { Terminal as Process, type CommandOptions } from "../support/terminal.ts";
+import type { Ended, CommandOptions } from "../support/command.ts";
+import { Terminal as Process } from "../support/terminal.ts";
 import { environmentOf, type Mutant } from "./mutant.ts";
 import { shortRunOptions } from "../support/v8-options.ts";
 

@@ -1,6 +1,6 @@
 import { expect } from "vitest";
 import type { ResultFile } from "../../src/bench/result/result.ts";
-import { launcher, runNode } from "../support/command.ts";
+import { launcher, runNode, waitingFor } from "../support/command.ts";
 import { folderWith } from "../support/saved.ts";
 
 const faults = `name: x
@@ -15,7 +15,10 @@ export const withFaults =
   "--workload mixed --set keys=20 --set think=2 --clients 2 --duration 11s --scenario faults.yaml --set requestTimeout=500 --history --no-report";
 
 export const run = (words: string) =>
-  runNode([launcher, "run", "--warmup", "0", ...words.split(" ")], folderWith({ "faults.yaml": faults }));
+  runNode(
+    [waitingFor({ replies: 1 }), launcher, "run", "--warmup", "0", ...words.split(" ")],
+    folderWith({ "faults.yaml": faults }),
+  );
 
 /** Of a command that must end well. */
 export const runsOf = async (words: string) => {

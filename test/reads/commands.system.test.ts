@@ -4,7 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { ResultFile } from "../../src/bench/result/result.ts";
 import { afterAll, expect, test } from "vitest";
-import { runCommand, type CommandOptions } from "../support/terminal.ts";
+import { runCommand } from "../support/terminal.ts";
+import type { CommandOptions } from "../support/command.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-reads-"));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import type { ResultFile } from "../../src/bench/result/result.ts";
 import { NodeProcess } from "../support/cluster.ts";
-import { launcher, runNode } from "../support/command.ts";
+import { runCommand } from "../support/terminal.ts";
 import { folderWith } from "../support/saved.ts";
 import { assignPorts } from "./stores.ts";
 
@@ -15,19 +15,10 @@ it("a cluster goes on with the journals of paxbench 0.2.0, and serves", async ()
   const nodes = [new NodeProcess("load", 0, file), ...[0, 1, 2].map((id) => new NodeProcess("replica", id, file))];
   try {
     await Promise.all(nodes.map((node) => node.listening()));
-    const { code, stderr } = await runNode(
-      [
-        launcher,
-        "run",
-        "--cluster",
-        file,
-        ..."--duration 300ms --warmup 0s --clients 2 --no-report --out served-result".split(" "),
-      ],
-      folder,
-    );
+    const words = "run --duration 300ms --warmup 0s --clients 2 --no-report --out served-result --cluster".split(" ");
+    const { code, stderr } = await runCommand([...words, file], folder, { replies: 1 });
     expect([code, stderr]).toEqual([0, ""]);
     const { runs } = JSON.parse(readFileSync(join(folder, "served-result/result.json"), "utf8")) as ResultFile;
-    // Each client's requests were answered in the end, though perhaps after the measured time.
     expect(runs[0]).toMatchObject({ gone: [], failed: 0, unknown: 0, checks: { ledger: true, converged: true } });
   } finally {
     await Promise.all(nodes.map((node) => node.end("SIGKILL")));

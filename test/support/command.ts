@@ -10,6 +10,19 @@ export interface Ended {
   readonly stderr: string;
 }
 
+export interface CommandOptions {
+  /** The window of each live run lasts its `--duration`, and longer until it has this many replies. */
+  readonly replies?: number;
+  /** Those replies count only once this file exists, so the window outlasts whatever the test does before it writes the file. */
+  readonly afterFile?: string;
+  /** The warm-up lasts until it has this many replies, so that a fault finds a cluster with data. Not for paired runs. */
+  readonly repliesInWarmup?: number;
+}
+
+/** Returns the option of Node that applies `options` to a command in a process of its own. */
+export const waitingFor = (options: CommandOptions): string =>
+  `--import=${import.meta.resolve("./late-windows-preload.ts")}?options=${encodeURIComponent(JSON.stringify(options))}`;
+
 /** Lines of progress depend on the clock: a busy machine prints some, and an idle one none. */
 const progress = /^(?: *\d+ %.*|reading .*: \d+ lines|waiting for the members .*)\n/gm;
 

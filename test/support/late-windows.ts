@@ -1,55 +1,61 @@
 /** Importing this module lets the live runs of this process end late, as they may on any busy machine. */
+import { existsSync } from "node:fs";
 import { ExecCluster } from "../../src/hosts/exec/cluster.ts";
 import { ExternalCluster } from "../../src/hosts/external/cluster.ts";
 import type { Cluster } from "../../src/hosts/runtime/coordinator/cluster.ts";
 import { RunClock } from "../../src/hosts/runtime/coordinator/run-clock.ts";
-import { phase, type Phase } from "../../src/hosts/runtime/node/phase.ts";
+import { sliceLength } from "../../src/hosts/runtime/coordinator/time-slices.ts";
+import { phase } from "../../src/hosts/runtime/node/phase.ts";
 import { RemoteCluster } from "../../src/hosts/runtime/processes/remote-cluster.ts";
 import { ThreadCluster } from "../../src/hosts/runtime/threads/thread-cluster.ts";
+import type { CommandOptions } from "./command.ts";
 
-/** These times are in µs. A cluster that is silent for `stallLimit` has stopped, which the test's assertions then report. */
-const pollInterval = 10_000;
+const pollIntervalMs = 10;
+/** A cluster that is silent for this many µs has stopped, which the test's assertions then report. */
 const stallLimit = 10_000_000;
 
-let wanted: Partial<Record<Phase, number>> = {};
-let completed: () => number;
+let wanted: CommandOptions = {};
+/** A cluster enters a phase just before its clock runs that phase, also in a paired run. */
+let entering: Cluster;
+
+/** Sets what the following runs wait for. */
+export const waitFor = (options: CommandOptions): void => void (wanted = options);
 
 for (const { prototype } of [ExecCluster, ExternalCluster, RemoteCluster, ThreadCluster])
   prototype.enter = new Proxy(Reflect.get(prototype, "enter"), {
-    apply(enter, cluster: Cluster, args) {
-      completed = () => cluster.completed;
-      enter.apply(cluster, args);
-    },
+    apply: (enter, cluster: Cluster, args) => enter.apply((entering = cluster), args),
   });
+
+/** Yields until the file exists, and then until the cluster has sent this many replies or has stalled. */
+function* waiting(cluster: Cluster, clock: RunClock, replies: number, file?: string): Generator<void> {
+  if (file !== undefined) while (!existsSync(file)) yield;
+  let repliedAt = clock.now;
+  // The first two rises of the count may be for earlier replies.
+  for (const more of [1, 1, replies]) {
+    const enough = cluster.completed + more;
+    while (cluster.completed < enough && clock.now - repliedAt < stallLimit) {
+      const before = cluster.completed;
+      yield;
+      if (cluster.completed > before) repliedAt = clock.now;
+    }
+  }
+}
 
 RunClock.prototype.run = new Proxy(Reflect.get(RunClock.prototype, "run"), {
   async apply(run, clock: RunClock, args) {
-    const [current, isOver, length] = args;
-    if (wanted[current] === undefined) return run.apply(clock, args);
-    const end = clock.now + length;
-    let repliedAt = clock.now;
-    // The first two rises of the count may be for replies from before the window.
-    for (const replies of [1, 1, wanted[current]]) {
-      const enough = completed() + replies;
-      while (completed() < enough && !isOver() && clock.now - repliedAt < stallLimit) {
-        const before = completed();
-        await run.call(clock, current, isOver, pollInterval);
-        if (completed() > before) repliedAt = clock.now;
+    const [current, isOver, , meter] = args;
+    const [replies, file] = current === phase.measure ? [wanted.replies, wanted.afterFile] : [wanted.repliesInWarmup];
+    if (replies === undefined) return run.apply(clock, args);
+    const wait = waiting(entering, clock, replies, file);
+    const poll = setInterval(() => wait.next(), pollIntervalMs);
+    try {
+      await run.apply(clock, args);
+      while (!isOver() && !wait.next().done) {
+        await clock.nextSlice(current, meter);
+        await run.call(clock, current, isOver, sliceLength);
       }
+    } finally {
+      clearInterval(poll);
     }
-    return run.call(clock, current, isOver, Math.max(0, end - clock.now));
   },
 });
-
-/**
- * Keeps each measured window of `action` open until it has this many replies, and each warm-up until it has `inWarmup`.
- * Runs must not be paired or concurrent.
- */
-export const withReplies = async <T>(replies: number, action: () => Promise<T>, inWarmup?: number): Promise<T> => {
-  wanted = { [phase.warmUp]: inWarmup, [phase.measure]: replies };
-  try {
-    return await action();
-  } finally {
-    wanted = {};
-  }
-};

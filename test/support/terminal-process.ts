@@ -2,8 +2,7 @@
 import { once, setMaxListeners } from "node:events";
 import { flushCompileCache, registerHooks } from "node:module";
 import { main } from "../../src/cli/main.ts";
-import { launcher } from "./command.ts";
-import type { CommandOptions } from "./terminal.ts";
+import { launcher, type CommandOptions } from "./command.ts";
 
 const home = new URL("../../", import.meta.url).href;
 /** These are the modules from outside the repository that the present command has loaded. */
@@ -23,14 +22,16 @@ registerHooks({
 // Each command adds its listeners, because it expects to be the only one.
 setMaxListeners(0, process, process.stdout, process.stderr);
 
-const run = async ({ words, cwd, replies, repliesInWarmup }: { words: string[]; cwd: string } & CommandOptions) => {
+const run = async ({ words, cwd, options }: { words: string[]; cwd: string; options?: CommandOptions }) => {
   process.chdir(cwd);
   process.argv = [process.execPath, launcher, ...words];
   process.exitCode = undefined;
   // A command is over when a process of its own would exit, so one that leaves a timer or a thread behind hangs here too.
   process.channel!.unref();
-  if (replies === undefined) await main(words);
-  else await (await import("./late-windows.ts")).withReplies(replies, () => main(words), repliesInWarmup);
+  const windows = options && (await import("./late-windows.ts"));
+  windows?.waitFor(options);
+  await main(words);
+  windows?.waitFor({});
   setImmediate(() => {}); // `main` may itself have returned during a beforeExit
   await once(process, "beforeExit");
   process.channel!.ref();

@@ -5,15 +5,8 @@ import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, relative, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
-import { withoutProgress, type Ended } from "./command.ts";
+import { withoutProgress, type CommandOptions, type Ended } from "./command.ts";
 import { shortRunOptions } from "./v8-options.ts";
-
-export interface CommandOptions {
-  /** The window of each live run lasts its `--duration`, and longer until it has this many replies. */
-  readonly replies?: number;
-  /** With `replies`, the warm-up also lasts until it has this many, so that a fault finds a cluster with data. */
-  readonly repliesInWarmup?: number;
-}
 
 const contentOf = (url: string): string | null =>
   existsSync(new URL(url)) ? readFileSync(new URL(url), "latin1") : null;
@@ -55,7 +48,7 @@ export class Terminal {
 
   /** `words` is what a user would type after `paxbench`. */
   async run(words: readonly string[], cwd: string, options?: CommandOptions): Promise<Ended> {
-    this.#child.send({ words, cwd: resolve(cwd), ...options });
+    this.#child.send({ words, cwd: resolve(cwd), options });
     const { code, plugins } = await Promise.race([this.#reply(), this.#closed]);
     const { stdout, stderr } = this.#output;
     this.#output = { stdout: "", stderr: "" };

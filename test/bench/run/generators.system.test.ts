@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { runDefaults } from "../../../src/bench/plan/flags.ts";
 import { SweepFolder } from "../../../src/bench/sweep/folder.ts";
 import { planSweep } from "../../../src/bench/sweep/plan.ts";
-import { launcher, runNode } from "../../support/command.ts";
+import { runCommand } from "../../support/terminal.ts";
 
 test("a resumed sweep of 0.5.0 keeps its generators, names them, and checks what all of them wrote", async () => {
   const path = mkdtempSync(join(tmpdir(), "paxbench-generators-"));
@@ -19,7 +19,7 @@ test("a resumed sweep of 0.5.0 keeps its generators, names them, and checks what
   };
   await SweepFolder.create(path, { ...(await planSweep(asked, path)), generators: 2 }, [], path);
 
-  const { code, stdout, stderr } = await runNode([launcher, "sweep", "--resume", path, "--no-report"], path);
+  const { code, stdout, stderr } = await runCommand(["sweep", "--resume", path, "--no-report"], path, { replies: 100 });
   expect([code, stderr]).toEqual([0, ""]);
   expect(stdout).toContain("2 load generators");
   expect(stdout).toContain("its own copy of the workload");

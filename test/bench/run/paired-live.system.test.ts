@@ -2,13 +2,14 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { afterAll, expect, it } from "vitest";
+import { afterAll, expect, it, onTestFinished } from "vitest";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import { runsOf } from "../../../src/bench/plan/planned.ts";
 import { jobsOf, runExperiment } from "../../../src/bench/run/experiment.ts";
 import { hostOf } from "../../../src/bench/run/host.ts";
 import { phase } from "../../../src/hosts/runtime/node/phase.ts";
 import { flagsOf } from "../../support/flags.ts";
+import { waitFor } from "../../support/late-windows.ts";
 import { runCommand } from "../../support/terminal.ts";
 import { sampled } from "../../support/wide.ts";
 
@@ -45,17 +46,17 @@ sampled(it, ["inproc", "tcp"])("the clocks of a waiting cluster stand still: %s"
 
 it("a paired sweep checks each run, names its points, and pairs a run that it repeats", async () => {
   const sweep = async (words) => {
-    const { code, stdout } = await runCommand(`sweep ${words} --json --no-report`.split(" "), folder);
+    const { code, stdout } = await runCommand(`sweep ${words} --json --no-report`.split(" "), folder, { replies: 20 });
     expect(code).toBe(0);
     return JSON.parse(stdout);
   };
   const first = await sweep(
-    "-p raft,epaxos --replicas 1 --vary conflict=0,1 --paired --repeat 2 --set think=20 --warmup 200ms --duration 800ms --out sweep",
+    "-p raft,epaxos --replicas 1 --vary conflict=0,1 --paired --repeat 2 --set think=20 --warmup 200ms --duration 400ms --out sweep",
   );
   expect(first.runs).toHaveLength(8);
   for (const run of first.runs)
     expect(run).toMatchObject({
-      durationMs: 800,
+      durationMs: 400,
       pairing: { clusters: 4 },
       checks: { ledger: true, linearizable: true },
     });
@@ -90,6 +91,8 @@ it("runs in kept processes are checked one by one, and a failure ends the proces
   const flags = { protocol: [file], transport: "tcp", paired: true, repeat: "2", warmup: "jit", duration: "300ms" };
   const plan = await planOf(flagsOf({ ...flags, set: ["think=5", "reads=0.5", "tuning=off"] }), ".");
   const jobs = [1, 2, 3].map((clientsPerSite) => jobsOf({ ...plan, clientsPerSite, warmup: 100_000 })[0]);
+  waitFor({ replies: 20 });
+  onTestFinished(() => waitFor({}));
   const results = [];
   const hooks = { finished: (_, result) => void results.push(result) };
   await expect(runExperiment(jobs, join(folder, "kept"), hooks, new AbortController().signal)).rejects.toThrow(

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { launcher, runNode } from "../../support/command.ts";
+import { runCommand } from "../../support/terminal.ts";
 import { knownMicros } from "../../support/known-cost.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-slow-core-"));
@@ -12,7 +12,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 /** Returns the least time per request of all runs, in ms. */
 const msPerRequest = async (flags) => {
   const words = `run ${flags} --replicas 1 --clients 4 --warmup 300ms --duration 1s --json --no-report`;
-  const { code, stdout, stderr } = await runNode([launcher, ...words.split(" ")], folder);
+  const { code, stdout, stderr } = await runCommand(words.split(" "), folder, { replies: 20 });
   expect({ code, stderr }).toMatchObject({ code: 0 });
   const { runs } = JSON.parse(stdout);
   // The work for the first replies may precede the window.

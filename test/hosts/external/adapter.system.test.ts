@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import consul from "../../../docs/examples/consul.ts";
 import { runningAt } from "../../../src/hosts/external/find.ts";
 import { Quota } from "../../../src/hosts/external/quota.ts";
-import { launcher, runNode } from "../../support/command.ts";
+import { runCommand } from "../../support/terminal.ts";
 import { folderWith } from "../../support/saved.ts";
 
 const adapter = `
@@ -23,7 +23,7 @@ export default defineExternal({
 
 const run = (text: string, more = "--json") => {
   const words = `run -p ./map.js --endpoints a,b --clients 2 --warmup 0 --duration 500ms --set think=1 --no-report ${more}`;
-  return runNode([launcher, ...words.split(" ")], folderWith({ "map.js": text }));
+  return runCommand(words.split(" "), folderWith({ "map.js": text }), { replies: 50 });
 };
 
 test("what it cannot show is not said to hold", async () => {

@@ -2,9 +2,9 @@
 import { spawn, spawnSync } from "node:child_process";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { ShortLines } from "../../../src/sdk/text/long-lines.ts";
+import { launcher, waitingFor } from "../../support/command.ts";
 import { folderWith, notices, saved } from "../../support/saved.ts";
 import { described, opened, openedFile, replayed, sourceOf } from "../../support/traces.ts";
 import { sampled } from "../../support/wide.ts";
@@ -76,14 +76,13 @@ test("a fast and a slow client get their operations from a trace that is larger 
   expect([first, slow.next(1)].map(described)).toEqual(["put key1 1", "put key3 3"]);
 });
 
-const launcher = fileURLToPath(new URL("../../../bin/run.js", import.meta.url));
-
 /** Runs a trace under a small heap. It comes through a pipe, which only the first process can read, and only once. */
 const run = (file: string, transport: string) => {
   const out = join(folderWith(), "out");
   const flags = `-p raft --transport ${transport} --workload trace --set file=/dev/stdin --rate 200 --duration 1500ms --warmup 0 --history --no-report --quiet`;
-  const script = `cat "$1" | "$2" --max-old-space-size=64 "$3" run ${flags} --out "$4"`;
-  const { status, stderr } = spawnSync("sh", ["-c", script, "sh", file, process.execPath, launcher, out]);
+  const waiting = waitingFor({ replies: 1 });
+  const script = `cat "$1" | "$2" --max-old-space-size=64 "$5" "$3" run ${flags} --out "$4"`;
+  const { status, stderr } = spawnSync("sh", ["-c", script, "sh", file, process.execPath, launcher, out, waiting]);
   return { status, stderr: String(stderr), history: () => readFileSync(join(out, "history.jsonl"), "utf8") };
 };
 

@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { jobsOf, runExperiment } from "../../../src/bench/run/experiment.ts";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import { flagsOf } from "../../support/flags.ts";
-import { withReplies } from "../../support/late-windows.ts";
+import { waitFor } from "../../support/late-windows.ts";
 import { wide } from "../../support/wide.ts";
 
 const planFor = (flags) => planOf(flagsOf({ transport: "inproc", warmup: "200ms", clients: "2", ...flags }), ".");
@@ -28,7 +28,8 @@ const runOnce = async (flags) => {
 
 const run = async (flags) => {
   const set = ["think=1", ...flags.set];
-  const result = await withReplies(20, () => runOnce({ ...flags, set, duration: "300ms" }));
+  waitFor({ replies: 20 });
+  const result = await runOnce({ ...flags, set, duration: "300ms" }).finally(() => waitFor({}));
   expect(result.checks.linearizable).toBe(true);
   expect(result.completed).toBeGreaterThan(0);
   return result;

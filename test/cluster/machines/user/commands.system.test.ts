@@ -22,7 +22,7 @@ writeFileSync(
 
 writeFileSync(join(folder, "bank.ts"), `export { default } from "${new URL("bank.ts", import.meta.url).href}";\n`);
 
-const paxbench = (line) => runCommand(line.split(" "), folder);
+const paxbench = (line) => runCommand(line.split(" "), folder, { replies: 20 });
 const briefly = "--duration 500ms --warmup 0s --set think=10 --no-report --json";
 
 sampled(
