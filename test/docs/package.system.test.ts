@@ -222,7 +222,7 @@ const started = (words: readonly string[]) => {
   return command;
 };
 
-const lingering = `exec:"${process.execPath}" "${root}test/hosts/exec/node.ts" lingers "${folder}"`;
+const lingering = `exec:"${process.execPath}" "${root}test/hosts/exec/node.js" lingers "${folder}"`;
 
 it.runIf(process.platform === "linux").each([
   ["exec:", "SIGKILL", ["-p", lingering]],

@@ -99,12 +99,13 @@ const hard = ((): string[] => {
 })();
 
 export const cases: readonly Case[] = [
-  { name: "little time", lines: hard, deadline: 10, memory: 1e9, verdict: "unknown" },
-  { name: "little memory", lines: hard, deadline: Infinity, memory: 3e5, verdict: "unknown" },
   ...[...knownOfOneKey, ...knownOfManyKeys]
     .filter(([, , history]) => history.length > 0)
     .map(([name, verdict, history]) => ({ name, lines: linesOf(history, undefined), ...enough, verdict })),
   ...draws.flatMap((draw) =>
     Array.from({ length: perShape }, (_, seed) => [...wrongCase(draw, seed), rightCase(draw, seed)]).flat(),
   ),
+  // A mutant stops at its first wrong case, so the expensive ones come last.
+  { name: "little time", lines: hard, deadline: 10, memory: 1e9, verdict: "unknown" },
+  { name: "little memory", lines: hard, deadline: Infinity, memory: 3e5, verdict: "unknown" },
 ];

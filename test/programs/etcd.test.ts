@@ -1,11 +1,12 @@
 /** Against etcd itself: members that paxbench starts, and a cluster that others use, too. */
 import { mkdtempSync, rmSync } from "node:fs";
-import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { describe, expect, onTestFinished, test } from "vitest";
 import etcd from "../../protocols/external/etcd/index.ts";
 import { localMembers, untilReady } from "../../src/hosts/external/members.ts";
 import { startPrograms } from "../../src/hosts/external/programs.ts";
 import { folderWith } from "../support/saved.ts";
 import { run, runsOf, withFaults } from "./support.ts";
+import { Terminal } from "../support/terminal.ts";
 import { sampled } from "../support/wide.ts";
 
 const sound = { linearizable: true, converged: true };
@@ -18,11 +19,11 @@ describe("members of its own", () => {
   });
 
   test("lose no answer with 20 MB under way, and take no flag from a variable", async () => {
-    vi.stubEnv("ETCD_INITIAL_CLUSTER_STATE", "existing");
-    onTestFinished(() => void vi.unstubAllEnvs());
+    const terminal = new Terminal([], { ETCD_INITIAL_CLUSTER_STATE: "existing" });
+    onTestFinished(() => terminal.close());
     const words =
       "-p etcd --replicas 1 --clients 200 --set valueBytes=100000 --set requestTimeout=60000 --duration 3s --no-report";
-    expect(await runsOf(words)).toMatchObject([{ unknown: 0, failed: 0 }]);
+    expect(await runsOf(words, terminal.run.bind(terminal))).toMatchObject([{ unknown: 0, failed: 0 }]);
   });
 
   test.runIf(process.platform === "linux")("are not said to sync where that does nothing, nor are ours", async () => {

@@ -1,7 +1,7 @@
 import { expect } from "vitest";
 import type { ResultFile } from "../../src/bench/result/result.ts";
-import { launcher, runNode, waitingFor } from "../support/command.ts";
 import { folderWith } from "../support/saved.ts";
+import { runCommand } from "../support/terminal.ts";
 
 const faults = `name: x
 steps:
@@ -14,15 +14,12 @@ steps:
 export const withFaults =
   "--workload mixed --set keys=20 --set think=2 --clients 2 --duration 11s --scenario faults.yaml --set requestTimeout=500 --history --no-report";
 
-export const run = (words: string) =>
-  runNode(
-    [waitingFor({ replies: 1 }), launcher, "run", "--warmup", "0", ...words.split(" ")],
-    folderWith({ "faults.yaml": faults }),
-  );
+export const run = (words: string, command = runCommand) =>
+  command(["run", "--warmup", "0", ...words.split(" ")], folderWith({ "faults.yaml": faults }), { replies: 1 });
 
 /** Of a command that must end well. */
-export const runsOf = async (words: string) => {
-  const { code, stdout, stderr } = await run(`${words} --json`);
+export const runsOf = async (words: string, command = runCommand) => {
+  const { code, stdout, stderr } = await run(`${words} --json`, command);
   expect([code, stderr]).toEqual([0, ""]);
   const { runs } = JSON.parse(stdout) as ResultFile;
   for (const { completed } of runs) expect(completed).toBeGreaterThan(0);

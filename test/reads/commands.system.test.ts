@@ -47,11 +47,10 @@ test("the history of local reads is sequentially consistent, and not linearizabl
     "run -p raft --transport sim --topology even-20ms --workload mixed --clients 3 --read-by local --history --duration 1s";
   const { code, stdout } = await paxbench(`${run} --out local --no-report`);
   expect([code, stdout]).toEqual([0, expect.stringContaining("read by local · durability none")]);
-  const [sequential, linearizable] = await Promise.all(
-    ["sequential", "linearizable"].map((which) => paxbench(`check local --consistency ${which} --json`)),
-  );
-  expect([sequential!.code, JSON.parse(sequential!.stdout)]).toMatchObject([0, { sequential: true }]);
-  expect([linearizable!.code, JSON.parse(linearizable!.stdout)]).toMatchObject([1, { linearizable: false }]);
+  const sequential = await paxbench("check local --consistency sequential --json");
+  const linearizable = await paxbench("check local --consistency linearizable --json");
+  expect([sequential.code, JSON.parse(sequential.stdout)]).toMatchObject([0, { sequential: true }]);
+  expect([linearizable.code, JSON.parse(linearizable.stdout)]).toMatchObject([1, { linearizable: false }]);
 });
 
 const text = (file: string): string => readFileSync(join(folder, "kinds", file), "utf8");

@@ -24,10 +24,11 @@ it("the examples are those that were recorded", () => {
 /** Some keys of a live run, such as those of `limit`, need replies in the measured window. */
 const runWithReplies = (words: string[], folder: string) => runCommand(words, folder, { replies: 100 });
 
+/** No other test starts these commands in a new process. */
+const inNewProcess = ["compare", "check", "rank", "calibrate"];
+
 const missingFrom = async (name: string, words: string): Promise<string[]> => {
-  // Runs share a process, which loads the report once. For several other commands this is the test of a new process.
-  const isRun = name === "live run" || words.includes("--transport sim");
-  const today = await outputsOf(launcher, { words }, isRun ? runWithReplies : undefined);
+  const today = await outputsOf(launcher, { words }, inNewProcess.includes(name) ? undefined : runWithReplies);
   return releases.flatMap(({ release, recorded: { [name]: outputs = {} } }) =>
     Object.entries(outputs).flatMap(([file, shape]) => {
       const present = new Set(namesIn(today[file]));

@@ -1,6 +1,7 @@
 /** This setup file measures the CPU time of each test file, for expensive-files.ts. */
-import { afterAll } from "vitest";
-import { cpuSecondsOfTree } from "./processes.ts";
+import { afterAll, expect } from "vitest";
+import { isSystemTest } from "./kinds.ts";
+import { cpuSecondsOfTree, ownCpuSeconds } from "./processes.ts";
 
 declare module "vitest" {
   interface TaskMeta {
@@ -8,10 +9,13 @@ declare module "vitest" {
   }
 }
 
+// Only system tests start processes, and looking for those costs as much as many a quick file.
+const cpuSeconds = isSystemTest(expect.getState().testPath!) ? cpuSecondsOfTree : ownCpuSeconds;
+
 // A worker runs this file just before it loads each test file, so the time for loading counts too.
-const before = cpuSecondsOfTree();
+const before = cpuSeconds();
 
 // oxlint-disable-next-line no-empty-pattern -- Vitest requires a pattern here
 afterAll(({}, file) => {
-  file.meta.cpuSeconds = Math.max(0, cpuSecondsOfTree() - before);
+  file.meta.cpuSeconds = Math.max(0, cpuSeconds() - before);
 });

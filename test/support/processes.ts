@@ -16,6 +16,12 @@ export const descendantsOf = (ancestor: number): number[] => {
   return below(ancestor);
 };
 
+/** Returns the CPU time of all threads of this process. */
+export const ownCpuSeconds = (): number => {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1e6;
+};
+
 const ticksPerSecond = 100;
 
 /**
@@ -23,10 +29,7 @@ const ticksPerSecond = 100;
  * parent, and without /proc it misses all descendants.
  */
 export const cpuSecondsOfTree = (): number => {
-  if (!isRunning(process.pid)) {
-    const { user, system } = process.cpuUsage();
-    return (user + system) / 1e6;
-  }
+  if (!isRunning(process.pid)) return ownCpuSeconds();
   // These fields are utime, stime, cutime and cstime.
   const ticks = [process.pid, ...descendantsOf(process.pid)].flatMap((pid) => statusOf(pid).slice(11, 15));
   return ticks.reduce((sum, each) => sum + Number(each), 0) / ticksPerSecond;

@@ -9,6 +9,7 @@ import { fuzz, type FuzzOutcome } from "../../../src/extras/fuzz/fuzz.ts";
 import { loadProtocol, resolvePlugin } from "../../../src/hosts/plugins/modules.ts";
 import { launcher, runNode } from "../../support/command.ts";
 import { until } from "../../support/cluster.ts";
+import { runCommand } from "../../support/terminal.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-strangers-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -173,8 +174,13 @@ describe("paxbench fuzz ends with 2 and one line for a module that", () => {
       /^paxbench: stranger: its validate failed: TypeError: /,
     ],
   ];
-  it.each(cases)("%s", async (_, source, message) => {
-    const { code, stdout, stderr } = await runNode([launcher, "fuzz", "-p", fileOf(source)], folder);
+  /** These cases are about how a process ends. */
+  const inNewProcess = ["ends the process", "is never done", "throws from a timer"];
+  it.each(cases)("%s", async (name, source, message) => {
+    const words = ["fuzz", "-p", fileOf(source)];
+    const { code, stdout, stderr } = await (inNewProcess.includes(name)
+      ? runNode([launcher, ...words], folder)
+      : runCommand(words, folder));
     expect([code, stdout]).toEqual([2, ""]);
     expect(stderr.trim()).toMatch(message);
     expect(stderr.trim()).not.toContain("\n");

@@ -15,7 +15,7 @@ afterAll(() => rmSync(scratch, { recursive: true }));
 const timeout = 120_000;
 
 const specOf = (mode) =>
-  `mine=exec:"${process.execPath}" "${fileURLToPath(new URL("node.ts", import.meta.url))}" ${mode}`;
+  `mine=exec:"${process.execPath}" "${fileURLToPath(new URL("node.js", import.meta.url))}" ${mode}`;
 const small =
   "--replicas 2 --topology even-20ms --workload lin-kv --set keys=2 --set think=20 --clients 2 --warmup 0s --no-report --out out".split(
     " ",

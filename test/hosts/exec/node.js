@@ -1,4 +1,7 @@
-/** A node for tests. Its first argument says how it behaves, or misbehaves. */
+/**
+ * A node for tests. Its first argument says how it behaves, or misbehaves. It is JavaScript, because a node that is killed
+ * saves no compile cache, and would load the TypeScript parser at each start.
+ */
 import { spawn } from "node:child_process";
 import { closeSync, existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { createInterface } from "node:readline";
