@@ -40,7 +40,10 @@ test("the command refuses to remove a live member while another is dead, unless 
 });
 
 test("the service refuses it too, and a forced change can take the place of one that hangs", async () => {
-  const service = await Service.start(["-p", "multipaxos", "--replicas", "3", "--spares", "1"], folder);
+  const service = await Service.start(
+    ["-p", "multipaxos", "--replicas", "3", "--spares", "1", "--timeout", "60s"],
+    folder,
+  );
   onTestFinished(() => service.stop());
   const post = (step: object, query = "") => service.ask("POST", `/v1/cluster/steps${query}`, step);
   await until(async () => (await service.cluster()).replicas.every(({ reaches }) => reaches.length === 3));

@@ -106,7 +106,7 @@ export default defineProtocol({
         "name: pause\nsteps:\n  - { at: 200ms, pause: { replica: leader, for: 300ms } }\n  - { at: 700ms, cut: [follower1, leader] }\n",
       );
       const words = `run -p ${protocol} --transport ${transport} --workload mixed --scenario pause.yaml --duration 1s --warmup 200ms --clients 2 --set think=10 --history --json --no-report --out paused-${transport}`;
-      const { code, stdout, stderr } = await runCommand(words.split(" "), folder, { repliesInWarmup: 20 });
+      const { code, stdout, stderr } = await runCommand(words.split(" "), folder, { repliesInWarmup: 20, replies: 1 });
       expect([code, stderr]).toEqual([0, ""]);
       for (const { faults, timeline, checks, unknown } of (JSON.parse(stdout) as ResultFile).runs) {
         expect(faults!.injected).toEqual({ pause: 1, cut: 1 });
@@ -133,7 +133,7 @@ export default defineProtocol({
     );
     const words =
       "run -p raft --transport tcp --durability fsync --workload mixed --scenario kill.yaml --duration 2s --warmup 1s --clients 2 --set think=10 --set requestTimeout=300 --history --json --no-report --out killed";
-    const { code, stdout, stderr } = await runCommand(words.split(" "), folder, { replies: 100 });
+    const { code, stdout, stderr } = await runCommand(words.split(" "), folder, { repliesInWarmup: 20, replies: 100 });
     expect([code, stderr]).toEqual([0, ""]);
     const { faults, checks, unknown, completed } = (JSON.parse(stdout) as ResultFile).runs[0]!;
     expect(faults!.injected).toEqual({ crash: 1, restart: 1 });

@@ -187,7 +187,6 @@ describe("paxbench run", () => {
   it("ends with 130 when interrupted, with valid results marked incomplete", async () => {
     const { code } = await paxbench(
       "run -p raft --repeat 100 --replicas 1 --warmup 0s --duration 100ms --clients 1 --out interrupted --no-report",
-      // On a busy machine a run of 100 ms may complete nothing.
       () => existsSync(join(folder, "interrupted/result.json")) && resultIn("interrupted").runs.some(hasCompleted),
     );
     expect(code).toBe(130);

@@ -7,7 +7,7 @@ import { folderWith } from "../support/saved.ts";
 import { runCommand } from "../support/terminal.ts";
 import { sampled } from "../support/wide.ts";
 
-// The partition leaves the old and the new leader a majority, so the transfer may take any time.
+// The partition leaves the old and the new leader a majority, so it cannot disturb a slow transfer.
 const scenario = `name: steps
 steps:
   - { at: 0s, snapshot: S1 }
@@ -28,7 +28,7 @@ sampled(
   const folder = folderWith({ "steps.yaml": scenario });
   const flags = `-p raft --transport ${transport} --durability ${durability} --scenario steps.yaml --out out --no-report`;
   const load =
-    "--warmup 200ms --duration 500ms --clients 1 --set think=10 --set electionTimeout=5000 --set requestTimeout=5000";
+    "--warmup 200ms --duration 500ms --clients 1 --set think=10 --set electionTimeout=60000 --set requestTimeout=60000";
   // A leader takes no requests during a transfer, so most of these replies come from its successor.
   const options = { repliesInWarmup: 20, replies: 100 };
   const { code, stdout } = await runCommand(["run", ...`${flags} ${load}`.split(" ")], folder, options);

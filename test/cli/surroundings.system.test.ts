@@ -77,8 +77,10 @@ test("a pause that the system refuses is an error", async () => {
 
 describe.skipIf(process.platform !== "linux")("a command", () => {
   test("exits with 74 if a full disk takes the quorum, and --resume repeats that run", async () => {
-    const [code] = await start(`sweep ${journaled} --duration 1s --vary valueBytes=16000 --out full`, "ulimit -f 400;")
-      .ended;
+    const [code] = await start(
+      `sweep ${journaled} --duration 1s --vary valueBytes=16000 --out full`,
+      `ulimit -f 400; NODE_OPTIONS="${waitingFor({ replies: 100 })}"`,
+    ).ended;
     expect([code, accidentsIn("full")]).toEqual([74, ["unwritable"]]);
     const resumed = await runCommand(["sweep", "--resume", "full", "--no-report"], folder, { replies: 1 });
     expect([resumed.code, accidentsIn("full")]).toEqual([0, [null]]);

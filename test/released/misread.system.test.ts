@@ -36,7 +36,7 @@ test("a client without the journals reads all keys", async () => {
   const [folder, text] = [folderWith(), await withFreePorts()];
   cpSync(fixture, folder, { recursive: true });
   writeFileSync(join(folder, "cluster.yaml"), text);
-  const service = await Service.start(["--cluster", "cluster.yaml", "--id", "all"], folder);
+  const service = await Service.start(["--cluster", "cluster.yaml", "--id", "all", "--timeout", "60s"], folder);
   onTestFinished(() => service.stop());
   const keys = ["00100", "00300", "00600", "300", "600"];
   const input = Buffer.from(`\ufeff# all keys\r\n${keys.map((key) => `GET ${key}\r\n`).join("")}STOP\r\n`, "utf16le");

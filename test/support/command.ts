@@ -13,9 +13,9 @@ export interface Ended {
 export interface CommandOptions {
   /** The window of each live run lasts its `--duration`, and longer until it has this many replies. */
   readonly replies?: number;
-  /** Those replies count only once this file exists, so the window outlasts whatever the test does before it writes the file. */
+  /** The window also lasts until this file exists in the command's folder, and only later replies count. */
   readonly afterFile?: string;
-  /** The warm-up lasts until it has this many replies, so that a fault finds a cluster with data. Not for paired runs. */
+  /** The fixed warm-up of an unpaired run lasts until it has this many replies, so that a fault finds data. */
   readonly repliesInWarmup?: number;
 }
 

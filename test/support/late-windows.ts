@@ -1,4 +1,5 @@
 /** Importing this module lets the live runs of this process end late, as they may on any busy machine. */
+import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { ExecCluster } from "../../src/hosts/exec/cluster.ts";
 import { ExternalCluster } from "../../src/hosts/external/cluster.ts";
@@ -13,9 +14,11 @@ import type { CommandOptions } from "./command.ts";
 const pollIntervalMs = 10;
 /** A cluster that is silent for this many µs has stopped, which the test's assertions then report. */
 const stallLimit = 10_000_000;
+/** A test that has failed never writes its file. Its run fails after this many µs, so that no process stays behind. */
+const fileLimit = 240_000_000;
 
 let wanted: CommandOptions = {};
-/** A cluster enters a phase just before its clock runs that phase, also in a paired run. */
+/** A cluster enters the measured phase just before its clock runs it, which tells the clusters of a paired run apart. */
 let entering: Cluster;
 
 /** Sets what the following runs wait for. */
@@ -27,8 +30,13 @@ for (const { prototype } of [ExecCluster, ExternalCluster, RemoteCluster, Thread
   });
 
 /** Yields until the file exists, and then until the cluster has sent this many replies or has stalled. */
-function* waiting(cluster: Cluster, clock: RunClock, replies: number, file?: string): Generator<void> {
-  if (file !== undefined) while (!existsSync(file)) yield;
+function* waiting(cluster: Cluster, clock: RunClock, replies = 0, file?: string): Generator<void> {
+  const began = clock.now;
+  if (file !== undefined)
+    while (!existsSync(file)) {
+      assert(clock.now - began < fileLimit, `the test has not written ${file}`);
+      yield;
+    }
   let repliedAt = clock.now;
   // The first two rises of the count may be for earlier replies.
   for (const more of [1, 1, replies]) {
@@ -45,7 +53,7 @@ RunClock.prototype.run = new Proxy(Reflect.get(RunClock.prototype, "run"), {
   async apply(run, clock: RunClock, args) {
     const [current, isOver, , meter] = args;
     const [replies, file] = current === phase.measure ? [wanted.replies, wanted.afterFile] : [wanted.repliesInWarmup];
-    if (replies === undefined) return run.apply(clock, args);
+    if (replies === undefined && file === undefined) return run.apply(clock, args);
     const wait = waiting(entering, clock, replies, file);
     const poll = setInterval(() => wait.next(), pollIntervalMs);
     try {

@@ -11,7 +11,7 @@ const folder = mkdtempSync(join(tmpdir(), "paxbench-serve-"));
 const origin = "http://app.example:5173";
 let service;
 beforeAll(async () => {
-  const args = `-p raft --replicas 1 --spares 0 --durability none --allow-origin ${origin}`;
+  const args = `-p raft --replicas 1 --spares 0 --durability none --timeout 60s --allow-origin ${origin}`;
   service = await Service.start(args.split(" "), folder);
   await service.ask("PUT", "/v1/kv/first", "v");
 }, 60_000);

@@ -14,7 +14,7 @@ const add = (key) => ({ op: "increment", key });
 
 beforeAll(async () => {
   const small = ["--replicas", "1", "--spares", "0", "--durability", "wal", "--data", "data"];
-  service = await Service.start(["-p", "raft", "--partitions", "3", ...small], folder);
+  service = await Service.start(["-p", "raft", "--partitions", "3", "--timeout", "60s", ...small], folder);
   for (const key of ["a", "b", "j", "k", "s"]) await ask("PUT", `/v1/kv/${key}`, key.toUpperCase());
 });
 afterAll(async () => {

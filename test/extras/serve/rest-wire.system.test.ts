@@ -85,7 +85,8 @@ const isStep = ({ path }) => path === "/v1/cluster/steps";
 
 test.each([1])("seed %i: any bytes get a response or a refusal, and the service restarts", wide, async (seed) => {
   const folder = folderWith();
-  const start = () => Service.start("-p raft --replicas 1 --spares 0 --durability wal --data data".split(" "), folder);
+  const start = () =>
+    Service.start("-p raft --replicas 1 --spares 0 --durability wal --data data --timeout 60s".split(" "), folder);
   let service = await start();
   onTestFinished(() => service.stop());
   const { json: document } = await service.ask("GET", "/openapi.json");

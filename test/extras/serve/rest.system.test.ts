@@ -340,7 +340,7 @@ test("a data folder that takes no file is refused", async () => {
 const hasLinks = async (count) => (await service.cluster()).replicas.every(({ reaches }) => reaches.length === count);
 
 test("a gateway heals what another has cut, which was killed since", async () => {
-  const other = await Service.start(["--cluster", "data/cluster.yaml"], folder);
+  const other = await Service.start(["--cluster", "data/cluster.yaml", "--timeout", "60s"], folder);
   onTestFinished(() => other.stop());
   await other.step({ only: [] });
   await until(() => hasLinks(0));
@@ -355,7 +355,7 @@ test("a second gateway on the cluster's file has the same store, with TLS and to
   execFileSync("openssl", ["req", "-x509", ...key, "-out", "cert.pem", ...subject], { cwd: folder, stdio: "ignore" });
   writeFileSync(join(folder, "tokens"), "\ufeff# ours\r\nreader-0123456789 Read\r\nwriter-0123456789 write\r\n");
   const guarded = ["--tls-cert", "cert.pem", "--tls-key", "key.pem", "--tokens", "tokens"];
-  const second = await Service.start(["--cluster", "data/cluster.yaml", ...guarded], folder);
+  const second = await Service.start(["--cluster", "data/cluster.yaml", "--timeout", "60s", ...guarded], folder);
   const statusOf = async (method, path, token) => {
     const headers = token === undefined ? {} : { Authorization: `Bearer ${token}-0123456789` };
     const sent = requestSecurely(second.url + path, { method, headers, ca: readFileSync(join(folder, "cert.pem")) });

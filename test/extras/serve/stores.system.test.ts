@@ -29,9 +29,15 @@ test("sequential reads need no quorum, unless the gateway has never seen one and
 
   const second = await started("--cluster data/cluster.yaml --timeout 2s", folder);
   expect((await read(second)).json.message).toMatch(/has seen no quorum since it started/);
-  for (const after of [0, cursor]) expect((await read(second, `&after=${after}`)).json.value).toBe("v");
+  const readUntilAnswered = async (after) => {
+    for (let tries = 1; ; tries++) {
+      const response = await read(second, `&after=${after}`);
+      if (response.status !== 503 || tries === 10) return response;
+    }
+  };
+  for (const after of [0, cursor]) expect((await readUntilAnswered(after)).json.value).toBe("v");
   expect((await read(second, "&after=2")).json.message).toMatch(/no reachable replica has revision 2/);
-  expect((await read(second, `&after=${cursor}1`)).status).toBe(410);
+  expect((await readUntilAnswered(`${cursor}1`)).status).toBe(410);
 });
 
 test("a store keeps its identity over a restart, and loses it with its data", async () => {

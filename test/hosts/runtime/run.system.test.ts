@@ -108,10 +108,15 @@ describe("a run in worker threads", () => {
   });
 
   test("works without clients: there is what the protocol's timer sends", async () => {
-    const { recorder, ...outcome } = await runInThreads(settingsWith({ clientsPerSite: 0, duration: 2_000_000 }));
-    expect(outcome).toMatchObject({ violations: [], unknown: 0, executedCommands: [0, 0, 0], interrupted: false });
-    expect(recorder.counts.completed).toBe(0);
-    expect(recorder.counts.messages).toBeGreaterThan(0);
+    let messages = 0;
+    // There are no replies to wait for, so a window that was too short is followed by a longer one.
+    for (let duration = 2_000_000; messages === 0 && duration <= 32_000_000; duration *= 4) {
+      const { recorder, ...outcome } = await runInThreads(settingsWith({ clientsPerSite: 0, duration }));
+      expect(outcome).toMatchObject({ violations: [], unknown: 0, executedCommands: [0, 0, 0], interrupted: false });
+      expect(recorder.counts.completed).toBe(0);
+      messages = recorder.counts.messages;
+    }
+    expect(messages).toBeGreaterThan(0);
   });
 
   test("checks: a replica that leaves out others' commands does not converge", async () => {

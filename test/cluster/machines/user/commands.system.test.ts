@@ -51,7 +51,7 @@ const add = async (service, amount) => service.ask("POST", "/v1/machine", { type
 
 test("a service keeps its machine's state through restarts", async () => {
   let service = await Service.start(
-    "-p raft --replicas 1 --spares 0 --machine ./counter.ts --data data".split(" "),
+    "-p raft --replicas 1 --spares 0 --machine ./counter.ts --data data --timeout 60s".split(" "),
     folder,
   );
   onTestFinished(() => service.stop());
@@ -64,7 +64,7 @@ test("a service keeps its machine's state through restarts", async () => {
   // A start compacts the journals, so the third one restores a snapshot.
   for (const total of [3, 4]) {
     await service.stop();
-    service = await Service.start(["--data", "data"], folder);
+    service = await Service.start(["--data", "data", "--timeout", "60s"], folder);
     expect((await add(service, 1)).json).toEqual({ result: total });
   }
 });

@@ -23,7 +23,10 @@ test("transactions on different tables commute in EPaxos", async () => {
 
 test("the shell's tables survive a crash of the leader, and of everything", async () => {
   const folder = folderWith({});
-  let service = await Service.start(["-p", "raft", "--spares", "0", "--data", "data", ...machine], folder);
+  let service = await Service.start(
+    ["-p", "raft", "--spares", "0", "--data", "data", "--timeout", "60s", ...machine],
+    folder,
+  );
   onTestFinished(() => service.stop());
   const shell = (input) => {
     const { status, stdout, stderr } = spawnSync(process.execPath, [`${example}shell.ts`, service.url], {
@@ -52,7 +55,7 @@ test("the shell's tables survive a crash of the leader, and of everything", asyn
   // A start compacts the journals, so the third one restores a snapshot.
   for (let left = 2; left > 0; left--) {
     await service.stop("SIGKILL");
-    service = await Service.start(["--data", "data"], folder);
+    service = await Service.start(["--data", "data", "--timeout", "60s"], folder);
     expect(shell("SELECT * FROM t")).toEqual(before);
   }
 });
