@@ -9,6 +9,7 @@ import type { ClusterFile } from "../../src/bench/plan/cluster-file.ts";
 import type { ResultFile } from "../../src/bench/result/result.ts";
 import { clusterOf, NodeProcess, until, written } from "../support/cluster.ts";
 import { launcher, runNode, waitingFor, type Ended, type CommandOptions } from "../support/command.ts";
+import { expectRefusal } from "../support/refusal.ts";
 import { runCommand } from "../support/terminal.ts";
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-cluster-")));
@@ -195,11 +196,6 @@ describe("what a cluster decides, no flag does", () => {
   ] as const;
   it.each(cases)("%s", async (words, flag) => {
     const file = written(folder, "decides.yaml", await clusterOf(3, 1));
-    const { code, stdout, stderr } = await runCommand(["run", "--cluster", file, ...words.split(" ")], folder);
-    expect([code, stdout, stderr]).toEqual([
-      2,
-      "",
-      `paxbench: --${flag} with --cluster: ${file} and its machines decide that; allowed without --cluster\n`,
-    ]);
+    expectRefusal(await runCommand(["run", "--cluster", file, ...words.split(" ")], folder), `--${flag}`);
   });
 });

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { ResultFile } from "../../src/bench/result/result.ts";
 import { afterAll, expect, test } from "vitest";
+import { expectRefusal } from "../support/refusal.ts";
 import { runCommand } from "../support/terminal.ts";
 import type { CommandOptions } from "../support/command.ts";
 
@@ -64,16 +65,9 @@ test("a sweep over kinds of read says what each costs", async () => {
   expect(text("tables/points-by-read-by.md")).toContain("read by index, quorum · durability none");
 });
 
-test.each([
-  [
-    "run -p epaxos --read-by local",
-    /^paxbench: --read-by local: epaxos has no such reads, because .* opposite orders.*; allowed: log, snapshot\n$/,
-  ],
-  ["saturate -p floor --read-by lease", /^paxbench: --read-by lease: floor has no such reads; allowed: log\n$/],
-  [
-    "fuzz -p raft --read-by leader",
-    /^paxbench: --read-by leader: allowed: log, index, lease, quorum, local, snapshot\n$/,
-  ],
-])("%s is refused in one line", async (line, refusal) => {
-  expect(await runCommand(line.split(" "), folder)).toMatchObject({ code: 2, stderr: expect.stringMatching(refusal) });
-});
+test.each(["run -p epaxos --read-by local", "saturate -p floor --read-by lease", "fuzz -p raft --read-by leader"])(
+  "%s is refused in one line",
+  async (line) => {
+    expectRefusal(await paxbench(line), "--read-by");
+  },
+);

@@ -1,14 +1,15 @@
 /** Protocols that break the contract, by path: fuzz says what is wrong, and always comes to an end. */
+import { hash } from "node:crypto";
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { UsageError } from "paxbench";
 import { afterAll, describe, expect, it } from "vitest";
 import { fuzz, type FuzzOutcome } from "../../../src/extras/fuzz/fuzz.ts";
 import { loadProtocol, resolvePlugin } from "../../../src/hosts/plugins/modules.ts";
 import { launcher, runNode } from "../../support/command.ts";
 import { until } from "../../support/cluster.ts";
+import { expectRefusal, expectUsageError } from "../../support/refusal.ts";
 import { runCommand } from "../../support/terminal.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-strangers-"));
@@ -39,9 +40,9 @@ const stranger = ({
     }), ${more}
   });`;
 
-let files = 0;
+/** The name appears in snapshots, so it must not depend on which tests have run. */
 const fileOf = (source: string): string => {
-  const file = join(folder, `${++files}.mjs`);
+  const file = join(folder, `${hash("sha256", source).slice(0, 8)}.mjs`);
   writeFileSync(file, source);
   return file;
 };
@@ -144,73 +145,32 @@ describe("fuzz finds a protocol that", () => {
 });
 
 describe("paxbench fuzz ends with 2 and one line for a module that", () => {
-  const cases: readonly (readonly [string, string, RegExp])[] = [
-    ["is no JavaScript", "export default {;", /^paxbench: cannot load protocol .*: SyntaxError: /],
-    ["throws", "throw new TypeError('at load');", /^paxbench: cannot load protocol .*: TypeError: at load$/],
-    ["ends the process", "process.exit(0);", /^paxbench: cannot load protocol .*: Error: it calls process\.exit\(0\)$/],
-    [
-      "is never done",
-      "await new Promise(() => {});",
-      /^paxbench: cannot load protocol .*: Error: it waits for what never comes$/,
-    ],
-    [
-      "throws from a timer",
-      `setTimeout(() => { throw new TypeError("late"); }); ${stranger({})}`,
-      /^paxbench: a plug-in threw .*: TypeError: late \(.*\.mjs:1:\d+\)+$/,
-    ],
-    [
-      "exports nothing",
-      "export const protocol = 1;",
-      /has no default export; allowed: a module that exports its protocol as the default$/,
-    ],
-    [
-      "lacks create",
-      stranger({ more: "create: undefined," }),
-      /is not a valid protocol: "create" has to be a function$/,
-    ],
-    [
-      "fails to validate",
-      stranger({ more: "validate() { null.x; }," }),
-      /^paxbench: stranger: its validate failed: TypeError: /,
-    ],
+  const cases: readonly (readonly [string, string, string])[] = [
+    ["is no JavaScript", "export default {;", "SyntaxError"],
+    ["throws", "throw new TypeError('at load');", "TypeError: at load"],
+    ["ends the process", "process.exit(0);", "process.exit(0)"],
+    ["is never done", "await new Promise(() => {});", ".mjs"],
+    ["throws from a timer", `setTimeout(() => { throw new TypeError("late"); }); ${stranger({})}`, "TypeError: late"],
+    ["exports nothing", "export const protocol = 1;", "default"],
+    ["lacks create", stranger({ more: "create: undefined," }), '"create"'],
+    ["fails to validate", stranger({ more: "validate() { null.x; }," }), "validate"],
   ];
   /** These cases are about how a process ends. */
   const inNewProcess = ["ends the process", "is never done", "throws from a timer"];
-  it.each(cases)("%s", async (name, source, message) => {
+  it.each(cases)("%s", async (name, source, subject) => {
     const words = ["fuzz", "-p", fileOf(source)];
-    const { code, stdout, stderr } = await (inNewProcess.includes(name)
+    const ended = await (inNewProcess.includes(name)
       ? runNode([launcher, ...words], folder)
       : runCommand(words, folder));
-    expect([code, stdout]).toEqual([2, ""]);
-    expect(stderr.trim()).toMatch(message);
-    expect(stderr.trim()).not.toContain("\n");
+    expectRefusal(ended, subject);
   });
 });
 
 it.each([
-  [
-    "has options that are none",
-    stranger({ more: "options: { a: 5 }," }),
-    /is not a valid protocol: "options" has to be an object of options, /,
-  ],
-  [
-    "has timers that are no names",
-    stranger({ more: "timers: [1]," }),
-    /is not a valid protocol: "timers" has to be a list in which each item is a line of text$/,
-  ],
-  [
-    "excludes what is no fault",
-    stranger({ more: "excludes: ['lossy']," }),
-    /is not a valid protocol: "excludes" has to be a list in which each item is loss, /,
-  ],
-  [
-    "has a name that is a way out of the results",
-    stranger({ more: "name: '../x'," }),
-    /is not a valid protocol: "name" has to be a word of letters, digits and \. _ \+ -, at most 100$/,
-  ],
-])("the loader refuses in one line a module that %s", async (_, source, message) => {
-  const loading = loadProtocol(pathToFileURL(fileOf(source)).href);
-  await expect(loading).rejects.toThrow(UsageError);
-  await expect(loading).rejects.toThrow(message);
-  await expect(loading).rejects.toThrow(/^.*$/);
+  ["has options that are none", stranger({ more: "options: { a: 5 }," }), '"options"'],
+  ["has timers that are no names", stranger({ more: "timers: [1]," }), '"timers"'],
+  ["excludes what is no fault", stranger({ more: "excludes: ['lossy']," }), '"excludes"'],
+  ["has a name that is a way out of the results", stranger({ more: "name: '../x'," }), '"name"'],
+])("the loader refuses in one line a module that %s", async (_, source, subject) => {
+  await expectUsageError(loadProtocol(pathToFileURL(fileOf(source)).href), subject);
 });

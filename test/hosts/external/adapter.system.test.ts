@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import consul from "../../../docs/examples/consul.ts";
 import { runningAt } from "../../../src/hosts/external/find.ts";
 import { Quota } from "../../../src/hosts/external/quota.ts";
+import { expectRefusal } from "../../support/refusal.ts";
 import { runCommand } from "../../support/terminal.ts";
 import { folderWith } from "../../support/saved.ts";
 
@@ -55,15 +56,15 @@ test("a store that loses writes is detected, and errors and remaining keys are r
 });
 
 test.each([
-  [adapter, "--workload mixed", /the workload asks for .*; allowed with map: get, put/],
-  [adapter, "--set valueBytes=200", /too much for map: it takes 1 keys and 100 bytes/],
-  [adapter, "--read-by local", /map has no such reads/],
-  [adapter.replace("ok: true,", ""), "--json", /answer to a put is none; allowed: \{ ok, value \}/],
-  [adapter.replace('summary: "a Map",', ""), "--json", /is not a valid external system: "summary" has to be/],
-])("a mistake is one line: %#", async (text, more, message) => {
-  const { code, stderr } = await run(text, more);
-  expect([code, stderr.split("\n").length]).toEqual([2, 2]);
-  expect(stderr).toMatch(message);
+  [adapter, "--workload mixed", "get, put"],
+  [adapter, "--set valueBytes=200", "100 bytes"],
+  [adapter, "--read-by local", "--read-by local"],
+  [adapter.replace("ok: true,", ""), "--json", "{ ok, value }"],
+  [adapter.replace('summary: "a Map",', ""), "--json", '"summary"'],
+])("a mistake is one line: %#", async (text, more, subject) => {
+  const ended = await run(text, more);
+  // Either member may be the first to answer.
+  expectRefusal({ ...ended, stderr: ended.stderr.replace("member 1", "member 0") }, subject);
 });
 
 /** The first character of an endpoint is its cluster, and the second its member. */
