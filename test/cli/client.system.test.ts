@@ -85,10 +85,11 @@ test("a range moves with its keys", async () => {
   expect(await client("GET a\nGET z\n")).toEqual({ code: 0, stdout: "GET a 1\nGET z 3\n", stderr: "" });
 });
 
+const impatient = () => client("PUT a 4\nGET z\n", "--timeout", "3s");
+
 test("a dead partition stops its own ranges only, and takes part in no move", async () => {
   await partitions("move", "0", "1");
   await kill("replica --partition 1");
-  const impatient = () => client("PUT a 4\nGET z\n", "--timeout", "3s");
   let ended = await impatient();
   // On a busy machine, the healthy partition may miss that timeout too.
   for (let tries = 1; ended.stdout === "" && tries < 5; tries++) ended = await impatient();
