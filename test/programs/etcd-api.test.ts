@@ -29,10 +29,7 @@ const startEtcd = async (): Promise<string> => {
 
 const startOurs = async (protocol: string): Promise<string> => {
   const [port] = await freePorts(1);
-  const service = await Service.start(
-    ["-p", protocol, "--etcd-listen", `${port}`, "--spares", "0", "--data", "data"],
-    folderWith(),
-  );
+  const service = await Service.start(["-p", protocol, "--etcd-listen", `${port}`, "--data", "data"], folderWith());
   onTestFinished(() => service.stop());
   return `http://127.0.0.1:${port}`;
 };

@@ -29,7 +29,7 @@ it("machines without journals use an upgraded cluster, but a replica with the ne
   const service = await Service.start(["--cluster", remote, "--timeout", "20s"], laptop);
   onTestFinished(() => service.stop());
   expect((await service.ask("GET", "/v1/kv/hot")).json.value).toBe(readFileSync(join(upgraded, "value.txt"), "utf8"));
-  const words = "run --cluster cluster.yaml --duration 200ms --warmup 0s --clients 1 --no-report --json";
+  const words = "run --cluster cluster.yaml --duration 1s --warmup 0s --clients 1 --no-report --json";
   const { stdout } = await runCommand(words.split(" "), laptop, { replies: 1 });
   expect(JSON.parse(stdout).runs[0]).toMatchObject({ options: { execution: "hold" }, checks: { converged: true } });
 });

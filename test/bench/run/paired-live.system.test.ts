@@ -51,12 +51,12 @@ it("a paired sweep checks each run, names its points, and pairs a run that it re
     return JSON.parse(stdout);
   };
   const first = await sweep(
-    "-p raft,epaxos --replicas 1 --vary conflict=0,1 --paired --repeat 2 --set think=20 --warmup 200ms --duration 400ms --out sweep",
+    "-p raft,epaxos --replicas 1 --vary conflict=0,1 --paired --repeat 2 --set think=20 --warmup 200ms --duration 800ms --out sweep",
   );
   expect(first.runs).toHaveLength(8);
   for (const run of first.runs)
     expect(run).toMatchObject({
-      durationMs: 400,
+      durationMs: 800,
       pairing: { clusters: 4 },
       checks: { ledger: true, linearizable: true },
     });
