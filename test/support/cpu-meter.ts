@@ -9,7 +9,7 @@ declare module "vitest" {
   }
 }
 
-// Only system tests start processes, and looking for those costs as much as many a quick file.
+// Only system tests start processes, so the other files need not search /proc.
 const cpuSeconds = isSystemTest(expect.getState().testPath!) ? cpuSecondsOfTree : ownCpuSeconds;
 
 // A worker runs this file just before it loads each test file, so the time for loading counts too.
