@@ -9,6 +9,7 @@ import { freePorts } from "../../src/hosts/runtime/processes/ports.ts";
 import { written } from "../support/cluster.ts";
 import { launcher } from "../support/command.ts";
 import { runCommand } from "../support/terminal.ts";
+import { expectMessage, expectRefusal } from "../support/refusal.ts";
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-client-")));
 const nodes = new Map<string, ChildProcess>();
@@ -60,20 +61,16 @@ afterAll(async () => {
 
 test("the client replies across ranges, reports a bad line, goes on, and stops at STOP", async () => {
   const input = "\ufeffPUT a 1\r\nPUT z 2\r\n\r\nPUT b\r\nswap z 3\r\nSCAN a z\r\nSTOP\r\nDELETE a\r\n";
-  expect(await client(input)).toEqual({
+  const { stderr, ...ended } = await client(input);
+  expect(ended).toEqual({
     code: 2,
     stdout: "PUT a not_found\nPUT z not_found\nSWAP z 2\nSCAN a z BEGIN\n  a 1\n  z 3\nSCAN END\nSTOP\n",
-    stderr: "paxbench: line 4: PUT b: allowed: PUT KEY VALUE, without spaces in a key or value\n",
   });
+  expectMessage(stderr, "line 4: PUT b");
 });
 
-test.each([
-  ["move 1 2", "there is no partition 2; allowed: 0..1"],
-  ["move x 0", "there is no range x; allowed: 0..1"],
-  ["split 1", "allowed: list, or move RANGE PARTITION"],
-])("partitions %s is refused", async (words, message) => {
-  const stderr = `paxbench: partitions ${words}: ${message}\n`;
-  expect(await partitions(...words.split(" "))).toEqual({ code: 2, stdout: "", stderr });
+test.each(["move 1 2", "move x 0", "split 1"])("partitions %s is refused", async (words) => {
+  expectRefusal(await partitions(...words.split(" ")), `partitions ${words}`);
 });
 
 test("a range moves with its keys", async () => {
@@ -95,9 +92,7 @@ test("a dead partition stops its own ranges only, and takes part in no move", as
   for (let tries = 1; ended.stdout === "" && tries < 5; tries++) ended = await impatient();
   const { code, stdout, stderr } = ended;
   expect([code, stdout]).toEqual([2, "GET z 3\n"]);
-  expect(stderr).toMatch(
-    /^paxbench: line 1: PUT a 4: no reply within 3 s, so it may .*; replica 0 of partition 1 at .*\n$/,
-  );
+  expectMessage(stderr, "line 1: PUT a 4", /(?<=replica 0 of partition 1 at ).*/g);
   expect((await partitions("move", "1", "1")).stderr).toMatch(/no quorum of partition 1 is reached/);
   expect((await partitions()).stdout).toMatch(/replica 0 of partition 1 +\S+ +registered, not reached/);
 });

@@ -9,7 +9,7 @@ import type { ClusterFile } from "../../src/bench/plan/cluster-file.ts";
 import type { ResultFile } from "../../src/bench/result/result.ts";
 import { clusterOf, NodeProcess, until, written } from "../support/cluster.ts";
 import { launcher, runNode, waitingFor, type Ended, type CommandOptions } from "../support/command.ts";
-import { expectRefusal } from "../support/refusal.ts";
+import { expectRefusal, localPorts } from "../support/refusal.ts";
 import { runCommand } from "../support/terminal.ts";
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-cluster-")));
@@ -101,11 +101,7 @@ describe.runIf(process.platform === "linux")("three replicas and two loads, with
     });
     try {
       await loaded();
-      const { code, stdout, stderr } = await run(file, `${short} --out refused`);
-      expect([code, stdout]).toEqual([2, ""]);
-      expect(stderr).toMatch(
-        /^paxbench: cluster test: not reached within 10 s: replica 0 at 127\.0\.0\.1:\d+: refused: another run is attached, and they come one at a time; .*load 1 at .*\n$/,
-      );
+      expectRefusal(await run(file, `${short} --out refused`), "cluster test", localPorts);
       expect(existsSync(join(folder, "refused"))).toBe(false);
       expect(resultOf("busy").incomplete).toBe(true);
     } finally {
@@ -123,11 +119,7 @@ describe.runIf(process.platform === "linux")("three replicas and two loads, with
       join(folder, "local.mjs"),
       `export { default } from ${JSON.stringify(new URL("../../workloads/conflict/index.ts", import.meta.url).href)};`,
     );
-    const { code, stderr } = await run(file, `${short} --workload ./local.mjs --out workload`);
-    expect([code, stderr]).toEqual([
-      2,
-      expect.stringMatching(/^paxbench: load [01]: no workload at \.\/local\.mjs: there is no such file or folder\n$/),
-    ]);
+    expectRefusal(await run(file, `${short} --workload ./local.mjs --out workload`), "./local.mjs", /(?<=^load )[01]/g);
   });
 
   it("go on without a replica that is killed; it is not checked, and the result says so", async () => {
@@ -160,14 +152,10 @@ it("a run names the nodes that are not there, and those of another cluster", asy
   const other = written(folder, "other.yaml", { ...cluster, name: "other" });
   const nodes = [start("replica", 0, file), start("replica", 1, other), start("load", 1, file)];
   await Promise.all(nodes.map((node) => node.listening()));
-  const { code, stdout, stderr } = await run(file, `${short} --out missing`);
-  expect([code, stdout]).toEqual([2, ""]);
-  const [, strange, absent] = cluster.replicas;
-  expect(stderr).toBe(
-    `paxbench: cluster test: not reached within 10 s: replica 1 at ${strange}: refused: another cluster, protocol, option, partitioning or version; ` +
-      `replica 2 at ${absent}: ECONNREFUSED; load 0 at ${cluster.loads[0]}: ECONNREFUSED\n`,
-  );
-  expect(nodes[1]!.log).toContain("refused: another cluster, protocol, option, partitioning or version");
+  const ended = await run(file, `${short} --out missing`);
+  expectRefusal(ended, "cluster test", localPorts);
+  expect(ended.stderr.match(/127\.0\.0\.1:\d+/g)).toEqual([...cluster.replicas.slice(1), cluster.loads[0]]);
+  expect(nodes[1]!.log).toContain(/refused: [^;]+/.exec(ended.stderr)![0]);
 });
 
 it("a node that has no such address ends with one line", async () => {
@@ -178,8 +166,8 @@ it("a node that has no such address ends with one line", async () => {
     loads: ["127.0.0.1:7001"],
     insecure: true,
   });
-  const { code, stderr } = await runNode([launcher, "replica", "--cluster", file, "--id", "0"], folder);
-  expect([code, stderr]).toEqual([2, expect.stringMatching(/^paxbench: getaddrinfo E\w+ nowhere\.invalid\n$/)]);
+  const ended = await runNode([launcher, "replica", "--cluster", file, "--id", "0"], folder);
+  expectRefusal(ended, "nowhere.invalid", /\bE[A-Z_]+/g);
 });
 
 describe("what a cluster decides, no flag does", () => {

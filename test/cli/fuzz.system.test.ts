@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { runCommand } from "../support/terminal.ts";
 import { hearsay } from "../support/hearsay.ts";
+import { expectMessage, expectRefusal } from "../support/refusal.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-fuzz-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -56,11 +57,8 @@ describe("paxbench fuzz", () => {
 
   it("says what is wrong with such a file, and where", async () => {
     writeFileSync(join(folder, "other.json"), '{"schema": "x"}');
-    expect(await paxbench("fuzz --case other.json")).toMatchObject({
-      code: 2,
-      stderr: "paxbench: other.json:1:12: schema: allowed: paxbench.fuzz-case/1\n",
-    });
-    expect(await paxbench("fuzz")).toMatchObject({ code: 2, stderr: expect.stringContaining("--protocol is missing") });
+    expectRefusal(await paxbench("fuzz --case other.json"), "other.json:1:12");
+    expectRefusal(await paxbench("fuzz"), "--protocol");
   });
 
   it("says how many seeds it leaves alone once enough fail", async () => {
@@ -82,7 +80,7 @@ describe("paxbench fuzz", () => {
     const { code, stdout, stderr } = await paxbench("fuzz -p ./hearsay.mjs --seeds 1 --diagram hearsay.mjs/x.html");
     expect(code).toBe(1);
     expect(stdout).toMatch(/^✗ seed \d+, .*\n.*\n  replay: paxbench fuzz /m);
-    expect(stderr).toMatch(/^paxbench: --diagram hearsay\.mjs\/x\.html: cannot write there \(ENOTDIR\); .*\n$/);
+    expectMessage(stderr, "--diagram hearsay.mjs/x.html");
   });
 
   it("prints one failure of each check, and counts the others", async () => {
@@ -113,18 +111,18 @@ export default { ...sound, name: "moody", create };`,
   });
 
   it.each([
-    ["--faults 99", /^paxbench: --faults 99: seed 1 has \d+ faults; allowed: indexes below that, or none\n$/],
-    ["--partitions 17", /^paxbench: --partitions 17: allowed: a whole number in 1\.\.16\n$/],
-    ["--no-spread", /^paxbench: --no-spread: allowed with --partitions\n$/],
-    ["--partitions 2 --read-by local", /^paxbench: --partitions 2: local reads of several partitions/],
-    ["--mode wild", /^paxbench: --mode wild: allowed: time, steps, narrow, progress, gateways, both\n$/],
-    ["--mode gateways --read-by local", /^paxbench: --mode gateways: runs the service; allowed with/],
-    ["--mode steps --duration 3s", /^paxbench: --duration: allowed with --mode time, because/],
-    ["--commands 0", /^paxbench: --commands 0: allowed: a whole number/],
-    ["--diagram hearsay.mjs/x.html", /^paxbench: --diagram hearsay\.mjs\/x\.html: cannot write there/],
-  ])("says in a line what is wrong with %s", async (flags, line) => {
+    ["--faults 99", "--faults"],
+    ["--partitions 17", "--partitions"],
+    ["--no-spread", "--no-spread"],
+    ["--partitions 2 --read-by local", "--partitions"],
+    ["--mode wild", "--mode"],
+    ["--mode gateways --read-by local", "--mode"],
+    ["--mode steps --duration 3s", "--duration"],
+    ["--commands 0", "--commands"],
+    ["--diagram hearsay.mjs/x.html", "--diagram"],
+  ])("says in a line what is wrong with %s", async (flags, subject) => {
     const { code, stderr } = await paxbench(`fuzz -p multipaxos --seeds 1 ${flags}`);
-    expect([code, stderr.trim().split("\n").length]).toEqual([2, 1]);
-    expect(stderr).toMatch(line);
+    expect(code).toBe(2);
+    expectMessage(stderr, subject, /\d+(?= faults)/g);
   });
 });

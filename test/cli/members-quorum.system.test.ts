@@ -9,11 +9,11 @@ import { clusterOf, NodeProcess, until, written } from "../support/cluster.ts";
 import { launcher } from "../support/command.ts";
 import { Service } from "../support/service.ts";
 import { runCommand } from "../support/terminal.ts";
+import { expectTexts } from "../support/texts.ts";
+import { expectRefusal } from "../support/refusal.ts";
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-quorum-")));
 afterAll(() => rmSync(folder, { recursive: true }));
-
-const noQuorum = "the new members 0,2 have no quorum (1 reachable, 2 needed): replica 2";
 
 test("the command refuses to remove a live member while another is dead, unless it is forced", async () => {
   const file = written(folder, "cluster.yaml", await clusterOf(3, 1, { durability: "wal", data: "data" }));
@@ -25,15 +25,11 @@ test("the command refuses to remove a live member while another is dead, unless 
   const members = (...words: string[]) => runCommand(["members", "--cluster", file, ...words], folder);
   await Promise.all([start(0), start(1)]);
 
-  expect(await members("remove", "1")).toEqual({
-    code: 2,
-    stdout: "",
-    stderr: `paxbench: members remove 1: ${noQuorum} does not answer; allowed: a change with both quorums reachable, or --force\n`,
-  });
+  expectRefusal(await members("remove", "1"), "members remove 1");
   const forced = spawn(process.execPath, [launcher, "members", "--cluster", file, "remove", "1", "--force"]);
   onTestFinished(() => void forced.kill());
   const ended = once(forced, "close");
-  expect(String(await once(forced.stderr, "data"))).toContain(`forced, although ${noQuorum}`);
+  expectTexts(String(await once(forced.stderr, "data")).split("\n", 1), /forced.*members 0,2 .*replica 2/);
   await start(2);
   expect(await ended).toEqual([0, null]);
   expect((await members("list")).stdout).toMatch(/^1 +stands by/m);
@@ -49,18 +45,17 @@ test("the service refuses it too, and a forced change can take the place of one 
   await until(async () => (await service.cluster()).replicas.every(({ reaches }) => reaches.length === 3));
 
   await service.step({ isolate: 2 });
-  expect(await post({ remove: 1 })).toMatchObject({
-    status: 409,
-    json: { error: "conflict", message: expect.stringContaining(`${noQuorum} is cut off`), forceable: true },
-  });
+  const refused = await post({ remove: 1 });
+  expect(refused).toMatchObject({ status: 409, json: { error: "conflict", forceable: true } });
+  expectTexts([refused.json.message], /members 0,2 .*replica 2 is cut off/);
   await service.step({ heal: "all" });
   await service.step({ crash: 2 });
-  expect((await post({ remove: 1 })).json.message).toContain(`${noQuorum} does not answer`);
+  expectTexts([(await post({ remove: 1 })).json.message], /members 0,2 .*replica 2 does not answer/);
   expect((await post({ remove: 1 }, "?force=perhaps")).status).toBe(400);
   expect((await service.cluster()).changing).toBe(false);
 
   expect((await post({ remove: 1 }, "?force=true")).status).toBe(202);
-  expect((await post({ members: [0, 1, 3] })).json.message).toContain("another change of members is under way");
+  expectTexts([(await post({ members: [0, 1, 3] })).json.message], /another change/);
   expect((await post({ members: [0, 1, 3] }, "?force=true")).status).toBe(202);
   await until(async () => !(await service.cluster()).changing);
   await until(async () => (await service.cluster()).replicas[3].member);

@@ -8,6 +8,7 @@ import type { ResultFile } from "../../src/bench/result/result.ts";
 import { launcher, runNode } from "../support/command.ts";
 import { runCommand } from "../support/terminal.ts";
 import { sampled } from "../support/wide.ts";
+import { expectMessage } from "../support/refusal.ts";
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-tcp-")));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -64,7 +65,8 @@ describe.skipIf(process.platform !== "linux")("paxbench run --transport tcp", ()
       folder,
       interrupt,
     );
-    expect([code, stderr]).toEqual([130, "paxbench: interrupted before there was a result: nothing is kept\n"]);
+    expect(code).toBe(130);
+    expectMessage(stderr, "interrupted");
     expect(readdirSync(folder)).not.toContain("early");
     expect(nodes()).toEqual([]);
   });

@@ -7,6 +7,7 @@ import { runCommand } from "../support/terminal.ts";
 import { hearsay } from "../support/hearsay.ts";
 import { rowsWith, sampled } from "../support/wide.ts";
 import { launcher, runNode } from "../support/command.ts";
+import { expectMessage, expectRefusal } from "../support/refusal.ts";
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-shards-")));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -21,11 +22,7 @@ const filesIn = (path: string) =>
       .map((name) => [name, readFileSync(join(folder, path, name), "latin1")]),
   );
 
-const expectRefused = async (words: string, reason: RegExp) => {
-  const { code, stderr } = await paxbench(words);
-  expect([code, stderr.trimEnd().split("\n").length]).toEqual([2, 1]);
-  expect(stderr).toMatch(reason);
-};
+const expectRefused = async (words: string, subject: string) => expectRefusal(await paxbench(words), subject);
 
 describe("shards of a sweep", () => {
   const sweep =
@@ -65,9 +62,9 @@ describe("shards of a sweep", () => {
 
   it("may be empty, and do not mix with those of another sweep", async () => {
     expect((await paxbench(`${sweep} --shard 9/9 --out empty`)).code).toBe(0);
-    await expectRefused("report s0 empty --out mixed", /empty: is a shard of another campaign than s0/);
-    await expectRefused("report s0 s0 --out mixed", /s0: is shard 3\/3, as s0 is/);
-    await expectRefused(`${sweep} --shard 1/3 --out s2`, /the folder has another sweep/);
+    await expectRefused("report s0 empty --out mixed", "empty");
+    await expectRefused("report s0 s0 --out mixed", "s0");
+    await expectRefused(`${sweep} --shard 1/3 --out s2`, "--out s2");
   });
 });
 
@@ -95,14 +92,14 @@ describe("shards of fuzz", () => {
   it("that are missing leave the verdict open, and other folders are refused", async () => {
     expect((await paxbench("fuzz -p raft --seeds 1 --shard 1/2 --out one")).code).toBe(0);
     expect((await paxbench("fuzz -p raft --seeds 1 --shard 2/2 --out none")).code).toBe(0);
-    expect(await paxbench("report none --out half")).toMatchObject({
-      code: 3,
-      stderr: "paxbench: 1 of 2 shards is missing: 1\n",
-    });
-    await expectRefused("report one half", /half: has no shard\.json/);
-    await expectRefused("report one none --out one", /is the folder of a shard/);
-    await expectRefused("fuzz -p raft --seeds 1 --out .", /the folder has /);
+    const { code, stderr } = await paxbench("report none --out half");
+    expect(code).toBe(3);
+    expectMessage(stderr, "1 of 2");
+    await expectRefused("report one half", "half");
+    await expectRefused("report one none --out one", "--out one");
+    // The message names one of the folders that earlier tests have left.
+    expectRefusal(await paxbench("fuzz -p raft --seeds 1 --out ."), "--out .", /(?<=has )[^;]+/g);
     writeFileSync(join(folder, "none", "shard.json"), "{}");
-    await expectRefused("report one none", /none\/shard\.json/);
+    await expectRefused("report one none", "none/shard.json");
   });
 });

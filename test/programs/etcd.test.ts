@@ -8,6 +8,7 @@ import { folderWith } from "../support/saved.ts";
 import { run, runsOf, withFaults } from "./support.ts";
 import { Terminal } from "../support/terminal.ts";
 import { sampled } from "../support/wide.ts";
+import { expectMessage } from "../support/refusal.ts";
 
 const sound = { linearizable: true, converged: true };
 
@@ -59,9 +60,7 @@ describe("a shared cluster", () => {
   ])("of %i is never filled: %s", async (count, load) => {
     const { other, at } = await shared(count, `--quota-backend-bytes=${4 * 2 ** 20}`);
     const { code, stderr } = await run(`${at} ${load} --duration 100s`);
-    expect(stderr).toMatch(
-      /^paxbench: etcd: stopped after .* grew by .* of a quota of 4\.0 MiB, which stay until etcdctl compact.*\n$/,
-    );
+    expectMessage(stderr, "4.0 MiB", /(?<=after )[\d.]+|(?<=grew by ).*(?= of a quota)/g);
     expect(code).toBe(2);
     await other.ask("KV/Put", { key: Buffer.from("others/k"), value: Buffer.alloc(100_000) });
     expect(

@@ -6,6 +6,7 @@ import { afterAll, expect, it } from "vitest";
 import type { ResultFile } from "../../src/bench/result/result.ts";
 import { runCommand } from "../support/terminal.ts";
 import { rowsWith, sampled } from "../support/wide.ts";
+import { expectMessage } from "../support/refusal.ts";
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-released-")));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -31,7 +32,8 @@ it("a run is reported, and compared with one of today", async () => {
 it("a sweep is reported as it was left", async () => {
   copied("left");
   const { code, stderr } = await paxbench("report left --out page");
-  expect([code, stderr]).toEqual([0, "paxbench: left is incomplete, with 2 runs; the report says so\n"]);
+  expect(code).toBe(0);
+  expectMessage(stderr, "2 runs");
   expect(readFileSync(join(folder, "page/tables/points-by-conflict.csv"), "utf8").match(/^\S+,MultiPaxos,/gm)).toEqual([
     "0,MultiPaxos,",
     "0.25,MultiPaxos,",
@@ -52,7 +54,8 @@ sampled(
 )("a sweep goes on %s: no line joins points of two versions", async (_, words, name) => {
   copied(name);
   const { code, stdout, stderr } = await paxbench(words);
-  expect([code, stderr]).toEqual([0, "paxbench: resuming: 2 of 8 runs are finished\n"]);
+  expect(code).toBe(0);
+  expectMessage(stderr, "2 of 8");
   const { incomplete, runs } = resultOf(name);
   expect([incomplete, runs.length]).toEqual([false, 8]);
   expect(
@@ -81,7 +84,8 @@ it("a sweep of all protocols goes on by the same command, with the four that wer
     stderr: expect.stringContaining("has another sweep"),
   });
   const { code, stderr } = await paxbench(`${words} conflict=0,1`);
-  expect([code, stderr]).toEqual([0, "paxbench: resuming: 2 of 8 runs are finished\n"]);
+  expect(code).toBe(0);
+  expectMessage(stderr, "2 of 8");
   const four = ["epaxos", "multipaxos", "omnipaxos", "raft"];
   expect(resultOf("all").runs.map(({ protocol }) => protocol)).toEqual([...four, ...four]);
 });

@@ -8,6 +8,9 @@ import type { Ended } from "./command.ts";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
 
+/** Matches the ports of local addresses, which differ between runs. */
+export const localPorts = /(?<=127\.0\.0\.1:)\d+/g;
+
 /** Removes the parts of paths that differ between runs and machines. */
 export const withoutFolders = (text: string): string =>
   text
@@ -15,16 +18,26 @@ export const withoutFolders = (text: string): string =>
     .replaceAll(realpathSync(tmpdir()), tmpdir())
     .replaceAll(new RegExp(`${RegExp.escape(tmpdir())}/paxbench-[^/\\s:;,]+`, "g"), "FOLDER");
 
-const expectLine = (message: string, subject: string): void => {
+const expectLine = (message: string, subject: string, varying?: RegExp): void => {
   expect(message).not.toContain("\n");
   expect(message).toContain(subject);
-  expect(withoutFolders(message)).toMatchSnapshot();
+  const line = withoutFolders(message);
+  expect(varying ? line.replaceAll(varying, "…") : line).toMatchSnapshot();
 };
 
-/** Expects a command to have exited with 2, and printed only one line that names `subject`, such as a flag or a file. */
-export const expectRefusal = ({ code, stdout, stderr }: Ended, subject: string): void => {
-  expect({ code, stdout, stderr }).toEqual({ code: 2, stdout: "", stderr: expect.stringMatching(/^paxbench: .*\n$/) });
-  expectLine(stderr.slice("paxbench: ".length, -1), subject);
+/**
+ * Expects a command's standard error to be one line that names `subject`, such as a flag or a file. The snapshot leaves out
+ * what `varying` matches, such as a port.
+ */
+export const expectMessage = (stderr: string, subject: string, varying?: RegExp): void => {
+  expect(stderr).toMatch(/^paxbench: .*\n$/);
+  expectLine(stderr.slice("paxbench: ".length, -1), subject, varying);
+};
+
+/** Expects a command to have exited with 2, and printed only such a line. */
+export const expectRefusal = ({ code, stdout, stderr }: Ended, subject: string, varying?: RegExp): void => {
+  expect({ code, stdout }, `stderr: ${stderr}`).toEqual({ code: 2, stdout: "" });
+  expectMessage(stderr, subject, varying);
 };
 
 /** Expects the same of a function or promise, whose `UsageError` the command line would print in this way. */

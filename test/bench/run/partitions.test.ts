@@ -18,6 +18,7 @@ import { flagsOf } from "../../support/flags.ts";
 import { simulatedResult } from "../../support/simulated-result.ts";
 import { simulation } from "../../support/kinds.ts";
 import { raftAndEPaxos, sampled } from "../../support/wide.ts";
+import { expectUsageError } from "../../support/refusal.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-partitions-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -104,7 +105,7 @@ test("a sweep varies the partition flags", async () => {
     { spread: true },
   ]);
   expect(capacityWarning(sweepJobs({ points }))).toMatch(/^nothing can saturate in this sweep over partitions/);
-  await expect(swept("partitions=2", "spread=maybe")).rejects.toThrow("--vary spread=maybe: allowed: true, false");
+  await expectUsageError(swept("partitions=2", "spread=maybe"), "--vary spread=maybe");
 });
 
 const saturated = { topology: "lan", costs: "even-serial", spread: true, duration: "60ms", warmup: "140ms" };

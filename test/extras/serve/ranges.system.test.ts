@@ -5,7 +5,9 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { until } from "../../support/cluster.ts";
 import { Service } from "../../support/service.ts";
+import { runCommand } from "../../support/terminal.ts";
 import { askDescribed } from "./described.ts";
+import { expectRefusal } from "../../support/refusal.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-serve-"));
 let service;
@@ -93,8 +95,6 @@ test.each([
 test("the data are refused with other partitions, and the cluster file stays", async () => {
   const file = () => readFileSync(join(folder, "data", "cluster.yaml"), "utf8");
   const before = file();
-  await expect(Service.start(["--data", "data", "--partitions", "2"], folder)).rejects.toThrow(
-    "--partitions 2: the data in data were written with --partitions 3",
-  );
+  expectRefusal(await runCommand("serve --listen 0 --data data --partitions 2".split(" "), folder), "--partitions 2");
   expect(file()).toBe(before);
 });

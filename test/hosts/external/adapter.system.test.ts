@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import consul from "../../../docs/examples/consul.ts";
 import { runningAt } from "../../../src/hosts/external/find.ts";
 import { Quota } from "../../../src/hosts/external/quota.ts";
-import { expectRefusal } from "../../support/refusal.ts";
+import { expectRefusal, expectUsageError } from "../../support/refusal.ts";
 import { runCommand } from "../../support/terminal.ts";
 import { folderWith } from "../../support/saved.ts";
 
@@ -75,8 +75,8 @@ const at = (...endpoints) => runningAt({ name: "map", connect }, endpoints);
 
 test("endpoints must be distinct members of one cluster", async () => {
   expect(await at("a1", "a2", "a3")).toMatchObject({ version: "1.0" });
-  await expect(at("a1", "a2", "b3")).rejects.toThrow("a1 and b3 belong to different clusters of map (a and b)");
-  await expect(at("a1", "a2", "a2'")).rejects.toThrow("a2 and a2' are the same member of map (2)");
+  await expectUsageError(at("a1", "a2", "b3"), "a1 and b3");
+  await expectUsageError(at("a1", "a2", "a2'"), "a2 and a2'");
 });
 
 test("the Consul example closes the gRPC port in the versions that have it", () => {

@@ -8,6 +8,7 @@ import { launcher, waitingFor } from "../../support/command.ts";
 import { folderWith, notices, saved } from "../../support/saved.ts";
 import { described, opened, openedFile, replayed, sourceOf } from "../../support/traces.ts";
 import { sampled } from "../../support/wide.ts";
+import { expectMessage, expectUsageError } from "../../support/refusal.ts";
 
 const useTemporary = (folder: string): void => {
   vi.stubEnv("TMPDIR", folder);
@@ -27,14 +28,15 @@ test("a file is converted once for each version and setting, and leaves nothing 
   expect(readdirSync(temporary)).toEqual([]);
 });
 
-test("a missing file or temporary folder is refused in one line", () => {
+test("a missing file or temporary folder is refused in one line", async () => {
   const file = saved("op,key\nget,a");
-  expect(() => openedFile(`${file}.not`)).toThrow(/^cannot read \S+: there is no such file$/);
+  await expectUsageError(() => openedFile(`${file}.not`), `${file}.not`);
   useTemporary(`${file}.not`);
-  expect(() => openedFile(file)).toThrow(/cannot write a temporary copy in \S+ \(ENOENT\); allowed: .* TMPDIR$/);
+  const refused = Promise.try(() => openedFile(file)).finally(() => vi.unstubAllEnvs());
+  await expectUsageError(refused, "TMPDIR");
 });
 
-test("a pipe that is needed with two settings is refused for that reason", () => {
+test("a pipe that is needed with two settings is refused for that reason", async () => {
   const pipe = join(folderWith(), "pipe");
   spawnSync("mkfifo", [pipe]);
   spawn("cp", [saved("op,key,size\nset,a,20\n"), pipe]);
@@ -43,7 +45,7 @@ test("a pipe that is needed with two settings is refused for that reason", () =>
   // This writer keeps the test from blocking if the pipe is opened again.
   const writer = spawn("cp", [saved(""), pipe]);
   onTestFinished(() => void writer.kill());
-  expect(() => openedFile(pipe, { maxValueBytes: "10" })).toThrow(/a pipe can be read only once; allowed: a file/);
+  await expectUsageError(() => openedFile(pipe, { maxValueBytes: "10" }), pipe);
 });
 
 test("a long line is split only outside quotes, and later lines keep their numbers", () => {
@@ -56,9 +58,9 @@ test("a long line is split only outside quotes, and later lines keep their numbe
   expect(() => opened(`\n${list}\n{"f": "red", "key": "k"}`)).toThrow(/file: line 3: f is "red"/);
 });
 
-test("a line that cannot be split is refused with the limit", () => {
+test("a line that cannot be split is refused with the limit", async () => {
   const lines = new ShortLines(saved(`a\n${"x".repeat(2 ** 21)}`), 2 ** 20);
-  expect(() => [...lines]).toThrow(/file:2: the line is too large for the heap; allowed: 1 MiB$/);
+  await expectUsageError(() => [...lines], "file:2");
 });
 
 test("a fast and a slow client get their operations from a trace that is larger than the cache", () => {
@@ -99,10 +101,7 @@ test("a trace that is larger than the heap runs, also inside an object, and a si
   writeFileSync(file, `{"history": [${`${record},`.repeat(80_000)}]}`);
   expect(run(file, "sim").status).toBe(0);
   writeFileSync(file, `{"f": "read", "key": "k", "notes": [${`${record},`.repeat(80_000)}]}`);
-  expect(run(file, "sim")).toMatchObject({
-    status: 2,
-    stderr: expect.stringMatching(
-      /^paxbench: \S+ line 1: the record is too large for the heap; allowed: \d+ MiB.*\n$/,
-    ) as unknown,
-  });
+  const { status, stderr } = run(file, "sim");
+  expect(status).toBe(2);
+  expectMessage(stderr, "line 1", /\d+(?= MiB)/g);
 });

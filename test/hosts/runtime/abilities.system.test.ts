@@ -8,6 +8,7 @@ import { planOf } from "../../../src/bench/plan/plan.ts";
 import { flagsOf } from "../../support/flags.ts";
 import { waitFor } from "../../support/late-windows.ts";
 import { wide } from "../../support/wide.ts";
+import { expectUsageError } from "../../support/refusal.ts";
 
 const planFor = (flags) => planOf(flagsOf({ transport: "inproc", warmup: "200ms", clients: "2", ...flags }), ".");
 
@@ -54,15 +55,6 @@ test("registers are checked by the history alone", async () => {
   expect(checks).toMatchObject({ ledger: "unknown", converged: "unknown", exactlyOnce: "unknown", durable: "unknown" });
 });
 
-test.each([
-  [
-    { workload: "mixed" },
-    /^--workload mixed: abd has registers and no \w+; allowed: .*, as with --set registers=true$/,
-  ],
-  [
-    { workload: "ycsb", set: ["mix=e"] },
-    /^--workload ycsb: abd has registers and no scan; allowed: get, put and delete$/,
-  ],
-])("registers refuse %j", async (flags, message) => {
-  await expect(planFor({ protocol: ["abd"], ...flags })).rejects.toThrow(message);
+test.each([{ workload: "mixed" }, { workload: "ycsb", set: ["mix=e"] }])("registers refuse %j", async (flags) => {
+  await expectUsageError(planFor({ protocol: ["abd"], ...flags }), `--workload ${flags.workload}`);
 });

@@ -17,6 +17,7 @@ import { flagsOf } from "../../support/flags.ts";
 import { folderWith } from "../../support/saved.ts";
 import { simulatedResult } from "../../support/simulated-result.ts";
 import { raftAndEPaxos, sampled } from "../../support/wide.ts";
+import { expectUsageError } from "../../support/refusal.ts";
 
 const usual = { topology: "epaxos5-aws-2020", clients: "1", conflict: "0", duration: "3s", explain: true };
 const planFor = (flags: Partial<RunFlags>) => planOf(flagsOf({ ...usual, ...flags }), import.meta.dirname);
@@ -175,5 +176,5 @@ sampled(
 });
 
 test("a live run is refused", async () => {
-  await expect(planFor({ transport: "tcp" })).rejects.toThrow(/^--explain: .* allowed with --transport sim$/);
+  await expectUsageError(planFor({ transport: "tcp" }), "--explain");
 });
