@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { launcher, runNode } from "../support/command.ts";
+import { sampled } from "../support/wide.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-extras-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -23,12 +24,12 @@ writeFileSync(
 
 const sources = new URL("../../src/", import.meta.url).href;
 
-/** Returns the files of src that a command loads. */
+/** Returns the modules that a command loads. Those of src have paths from there, and the others URLs. */
 const loadedBy = async (words: string, code = 0): Promise<string[]> => {
   writeFileSync(log, "");
   expect(await runNode(["--import", hook, launcher, ...words.split(" ")], folder)).toMatchObject({ code });
   const urls = readFileSync(log, "utf8").split("\n");
-  return urls.filter((url) => url.startsWith(sources)).map((url) => url.slice(sources.length));
+  return urls.map((url) => url.replace(sources, ""));
 };
 
 const short = "-p raft --duration 200ms --warmup 0s --clients 1 --replicas 1 --no-report";
@@ -37,15 +38,24 @@ const simulated = `${short} --transport sim --topology even-20ms`;
 // Each case names a file that does the command's work, which shows that the hook has seen that far.
 const cases = [
   [`run ${simulated} --out run`, "cluster/engine/engine.ts"],
-  [`sweep ${simulated} --vary seed=1`, "cluster/engine/engine.ts"],
+  [`sweep ${simulated} --vary seed=1,2 --out sweep`, "cluster/engine/engine.ts"],
+  ["sweep --resume sweep --no-report", "bench/sweep/plan.ts"],
+  [`saturate ${simulated} --costs ppm --from 100 --to 200`, "cluster/engine/engine.ts"],
   ["report run", "report/figures/draw.ts"],
   ...["inproc", "tcp"].map((name) => [`run ${short} --transport ${name}`, "cluster/engine/engine.ts"]),
 ];
 
-it.each(cases)("%s loads no extra", async (words, needed) => {
+const isForDrawing = (file: string): boolean => file === "report/index.ts" || file.includes("/node_modules/vega");
+
+sampled(
+  it,
+  cases,
+  ([words]) => !words.startsWith("saturate"),
+)("%s loads no extra, and the report only to draw it", async (words, needed) => {
   const loaded = await loadedBy(words);
   expect(loaded).toContain(needed);
   expect(loaded.filter((file) => file.startsWith("extras/"))).toEqual([]);
+  expect(loaded.some(isForDrawing)).toBe(!words.includes("--no-report"));
 });
 
 it("report loads a part of the fuzzer for a folder of fuzz", async () => {
