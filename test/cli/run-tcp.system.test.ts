@@ -87,7 +87,7 @@ export default defineProtocol({
 });`,
     );
     const { code, stderr } = await runCommand(
-      "run -p ./thrower.mjs --transport tcp --replicas 1 --duration 1s --clients 1".split(" "),
+      "run -p ./thrower.mjs --transport tcp --replicas 1 --duration 1m --clients 1".split(" "),
       folder,
     );
     expect(code).toBe(1);

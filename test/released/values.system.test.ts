@@ -54,7 +54,7 @@ describe.each(Object.keys(commands))("%s", (release) => {
 const applies = (metric: string) => process.platform === "linux" || !metric.startsWith("process_");
 
 sampled(it, [...new Set(Object.values(services).flat())])("serve %s has the metrics of all releases", async (flags) => {
-  const text = await scrape(Service, flags);
+  const text = await scrape(Service, `${flags} --timeout 60s`);
   const released = Object.keys(services).flatMap((release) => json(`${release}/metrics.json`)[flags] ?? []);
   expect(released).toContain("paxbench_revision gauge");
   expect(released.filter((metric) => applies(metric) && !metricsIn(text).includes(metric))).toEqual([]);

@@ -71,7 +71,6 @@ describe("fuzz finds a protocol that", () => {
     ],
     ["never answers", {}, "liveness", /requests open 30 s after/],
     ["answers at once, without replication", { onRequest: "effects.execute(given);" }, "ledger", /executed/],
-    ["does not return", { onMessage: "while (true);" }, "hang", /^no end after 3 s of real time/],
     ["ends its thread", { onMessage: "process.exit(0);" }, "exception", /^the thread of the run ended: /],
     [
       "sets a timer of no delay for ever",
@@ -125,12 +124,23 @@ describe("fuzz finds a protocol that", () => {
     ],
   ];
   it.each(cases)("%s", async (_, parts, kind, detail) => {
-    // Only a hang may meet the deadline, however busy the machine is. Its second seed shows that the campaign goes on.
-    const limits = kind === "hang" ? { timeout: 3000 } : { seeds: 1 };
-    const { failures, interrupted } = await fuzzed(stranger(parts), limits);
+    const { failures, interrupted } = await fuzzed(stranger(parts), { seeds: 1 });
     expect(interrupted).toBeNull();
     expect(failures[0]).toMatchObject({ seed: 5, finding: { kind } });
     expect(failures[0]!.finding.detail).toMatch(detail);
+  });
+
+  it("does not return", async () => {
+    const reached = join(folder, "reached");
+    const source = stranger({ onMessage: `writeFileSync(${JSON.stringify(reached)}, ""); while (true);` });
+    // On a busy machine, the deadline may come before the thread has reached the loop. Then a longer one follows.
+    for (let timeout = 3000; !existsSync(reached) && timeout <= 27_000; timeout *= 3) {
+      const outcome = await fuzzed(`import { writeFileSync } from "node:fs"; ${source}`, { timeout });
+      const finding = { kind: "hang", detail: expect.stringContaining(` ${timeout / 1000} s `) };
+      // The campaign stops before its second seed, which may hang too.
+      expect(outcome).toMatchObject({ interrupted: null, seeds: 1, failures: [{ seed: 5, finding }] });
+    }
+    expect(existsSync(reached)).toBe(true);
   });
 
   it("does not return, when interrupted: which seeds were under way", async () => {

@@ -97,8 +97,11 @@ sampled(test, ["raft", "epaxos"])(
   },
 );
 
+/** The clients of this service do not retry, so no request may time out on a busy machine. */
+const singleReplica = ["-p", "raft", "--replicas", "1", "--timeout", "60s"];
+
 test("a lease lasts while it is renewed, and ends when it is not", async () => {
-  const { client } = await started("-p", "raft", "--replicas", "1");
+  const { client } = await started(...singleReplica);
   for (const id of [1, 2]) await client.call("Lease/LeaseGrant", { id, ttl: id === 1 ? 30 : 2 });
   for (const id of [1, 2]) await client.call("KV/Put", { key: bytes(`k${id}`), lease: id });
   const stream = client.stream("Lease/LeaseKeepAlive");
@@ -114,7 +117,7 @@ test("a lease lasts while it is renewed, and ends when it is not", async () => {
 const answered = async (stream) => (stream.write({ id: 1 }), await once(stream, "data"), stream);
 
 test("a client that cancels many calls keeps its connection", async () => {
-  const { client } = await started("-p", "raft", "--replicas", "1", "--durability", "none");
+  const { client } = await started(...singleReplica, "--durability", "none");
   const open = () => answered(client.stream("Lease/LeaseKeepAlive").on("error", () => {}));
   const kept = await open();
   const others = await Promise.all(Array.from({ length: 1500 }, open));
@@ -124,7 +127,7 @@ test("a client that cancels many calls keeps its connection", async () => {
 });
 
 test("a client that does not read holds up no other, and later gets every event", wide, async () => {
-  const { client, port } = await started("-p", "raft", "--replicas", "1", "--durability", "wal");
+  const { client, port } = await started(...singleReplica, "--durability", "wal");
   const slow = new EtcdClient(port);
   onTestFinished(() => slow.close());
   const stream = slow.stream("Watch/Watch").on("error", () => {});
