@@ -15,7 +15,7 @@ import type { Durability } from "../../../src/hosts/runtime/node/settings.ts";
 import { settingsWith } from "./fixtures/settings.ts";
 import { runUntilServed } from "../../support/windows.ts";
 import { until } from "../../support/cluster.ts";
-import { sampled, wide } from "../../support/wide.ts";
+import { raftAndEPaxos, sampled, wide } from "../../support/wide.ts";
 
 const protocolFile = (name: string): string =>
   fileURLToPath(new URL(`../../../protocols/${name}/index.ts`, import.meta.url));
@@ -62,19 +62,28 @@ const killed = (at: number, ...replicas: readonly number[]): Step[] =>
   ]);
 
 describe("killed under load and restarted: everything acknowledged is there, everybody catches up", () => {
-  sampled<readonly [string, string, Durability, readonly Step[]]>(test, [
-    ["a follower, and again before it is back", "raft", "wal", [...killed(second / 2, 1), ...killed(second * 1.05, 1)]],
-    // OmniPaxos relies on the events of its connections, and EPaxos has no leader. The simulator restarts every protocol.
-    ...["epaxos", "omnipaxos"].map(
-      (name) =>
-        [
-          "the leader, then all at once",
-          name,
-          "fsync",
-          [...killed(second / 2, 0), ...killed(3 * second, 0, 1, 2)],
-        ] as const,
-    ),
-  ])("%s, %s, %s", async (_, name, durability, steps) => {
+  sampled<readonly [string, string, Durability, readonly Step[]]>(
+    test,
+    [
+      [
+        "a follower, and again before it is back",
+        "raft",
+        "wal",
+        [...killed(second / 2, 1), ...killed(second * 1.05, 1)],
+      ],
+      // OmniPaxos relies on the events of its connections, and EPaxos has no leader. The simulator restarts every protocol.
+      ...["epaxos", "omnipaxos"].map(
+        (name) =>
+          [
+            "the leader, then all at once",
+            name,
+            "fsync",
+            [...killed(second / 2, 0), ...killed(3 * second, 0, 1, 2)],
+          ] as const,
+      ),
+    ],
+    raftAndEPaxos,
+  )("%s, %s, %s", async (_, name, durability, steps) => {
     const { violations, examined, unknown, gone, messagesCounted, recorder, executedCommands, folder } = await runWith(
       name,
       durability,
