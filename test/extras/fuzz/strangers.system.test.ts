@@ -4,9 +4,10 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { afterAll, describe, expect, it } from "vitest";
+import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { fuzz, type FuzzOutcome } from "../../../src/extras/fuzz/fuzz.ts";
 import { loadProtocol, resolvePlugin } from "../../../src/hosts/plugins/modules.ts";
+import { chooseJobs } from "../../../src/hosts/runtime/threads/pool.ts";
 import { launcher, runNode } from "../../support/command.ts";
 import { until } from "../../support/cluster.ts";
 import { expectRefusal, expectUsageError } from "../../support/refusal.ts";
@@ -49,16 +50,12 @@ const fileOf = (source: string): string => {
 
 const fuzzed = (
   source: string,
-  { seeds = 2, timeout = 120_000, signal = new AbortController().signal },
+  { seeds = 2, timeout = 120_000, signal = new AbortController().signal, progress = () => {} },
 ): Promise<FuzzOutcome> => {
   const protocol = pathToFileURL(fileOf(source)).href;
   const workload = resolvePlugin("workload", "mixed", folder);
   const subject = { protocol, options: {}, workload, workloadOptions: { keys: 2, reads: 0.5 } };
-  return fuzz(
-    { subject, firstSeed: 5, seeds, limits: { replicas: 3 }, trace: false, timeout },
-    () => undefined,
-    signal,
-  );
+  return fuzz({ subject, firstSeed: 5, seeds, limits: { replicas: 3 }, trace: false, timeout }, progress, signal);
 };
 
 describe("fuzz finds a protocol that", () => {
@@ -131,14 +128,19 @@ describe("fuzz finds a protocol that", () => {
   });
 
   it("does not return", async () => {
+    chooseJobs(1);
+    onTestFinished(() => chooseJobs(undefined));
     const reached = join(folder, "reached");
-    const source = stranger({ onMessage: `writeFileSync(${JSON.stringify(reached)}, ""); while (true);` });
+    const onMessage = `writeFileSync(${JSON.stringify(reached)}, ""); while (true);`;
+    const source = `import { writeFileSync } from "node:fs"; ${stranger({ onMessage })}`;
     // On a busy machine, the deadline may come before the thread has reached the loop. Then a longer one follows.
     for (let timeout = 3000; !existsSync(reached) && timeout <= 27_000; timeout *= 3) {
-      const outcome = await fuzzed(`import { writeFileSync } from "node:fs"; ${source}`, { timeout });
+      const progress = vi.fn<() => void>();
+      const outcome = await fuzzed(source, { seeds: 8, timeout, progress });
       const finding = { kind: "hang", detail: expect.stringContaining(` ${timeout / 1000} s `) };
-      // The campaign stops before its second seed, which may hang too.
       expect(outcome).toMatchObject({ interrupted: null, seeds: 1, failures: [{ seed: 5, finding }] });
+      // The campaign does not begin its second chunk of seeds, which may hang too.
+      expect(progress).toHaveBeenCalledOnce();
     }
     expect(existsSync(reached)).toBe(true);
   });
