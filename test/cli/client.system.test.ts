@@ -92,7 +92,8 @@ test("a dead partition stops its own ranges only, and takes part in no move", as
   for (let tries = 1; ended.stdout === "" && tries < 5; tries++) ended = await impatient();
   const { code, stdout, stderr } = ended;
   expect([code, stdout]).toEqual([2, "GET z 3\n"]);
-  expectMessage(stderr, "line 1: PUT a 4", /(?<=replica 0 of partition 1 at ).*/g);
-  expect((await partitions("move", "1", "1")).stderr).toMatch(/no quorum of partition 1 is reached/);
+  expectMessage(stderr, "line 1: PUT a 4", /(?<=; ).*/g);
+  expect(stderr).toContain("replica 0 of partition 1 at");
+  expectRefusal(await partitions("move", "1", "1"), "partition 1");
   expect((await partitions()).stdout).toMatch(/replica 0 of partition 1 +\S+ +registered, not reached/);
 });

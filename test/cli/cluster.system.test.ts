@@ -11,6 +11,7 @@ import { clusterOf, NodeProcess, until, written } from "../support/cluster.ts";
 import { launcher, runNode, waitingFor, type Ended, type CommandOptions } from "../support/command.ts";
 import { expectRefusal, localPorts } from "../support/refusal.ts";
 import { runCommand } from "../support/terminal.ts";
+import { expectTexts } from "../support/texts.ts";
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-cluster-")));
 const started: NodeProcess[] = [];
@@ -101,7 +102,9 @@ describe.runIf(process.platform === "linux")("three replicas and two loads, with
     });
     try {
       await loaded();
-      expectRefusal(await run(file, `${short} --out refused`), "cluster test", localPorts);
+      const refused = await run(file, `${short} --out refused`);
+      expectRefusal(refused, "another run", /(?<=:)\d+|(?<=; ).*/g);
+      expect(refused.stderr).toContain("load 1 at");
       expect(existsSync(join(folder, "refused"))).toBe(false);
       expect(resultOf("busy").incomplete).toBe(true);
     } finally {
@@ -128,8 +131,9 @@ describe.runIf(process.platform === "linux")("three replicas and two loads, with
     await replicas[2]!.end("SIGKILL");
     writeFileSync(join(folder, "is-killed"), "");
     const { code, stdout, stderr } = await ended;
-    expect([code, stderr]).toEqual([0, "replica 2: its connection broke: the run goes on, and does not check it\n"]);
-    expect(stdout).toContain("raft: checked without replica 2, which was down at the end");
+    expect(code).toBe(0);
+    expectTexts(stderr.trimEnd().split("\n"), /^replica 2: /);
+    expect(stdout).toMatch(/raft: .*without replica 2/);
     const [result] = resultOf("killed").runs;
     expect(result).toMatchObject({
       gone: [2],

@@ -29,7 +29,10 @@ test("the command refuses to remove a live member while another is dead, unless 
   const forced = spawn(process.execPath, [launcher, "members", "--cluster", file, "remove", "1", "--force"]);
   onTestFinished(() => void forced.kill());
   const ended = once(forced, "close");
-  expectTexts(String(await once(forced.stderr, "data")).split("\n", 1), /forced.*members 0,2 .*replica 2/);
+  expectTexts(
+    String(await once(forced.stderr, "data")).split("\n", 1),
+    /forced.*members 0,2 .*1 reachable, 2 needed.*replica 2/,
+  );
   await start(2);
   expect(await ended).toEqual([0, null]);
   expect((await members("list")).stdout).toMatch(/^1 +stands by/m);
@@ -47,10 +50,13 @@ test("the service refuses it too, and a forced change can take the place of one 
   await service.step({ isolate: 2 });
   const refused = await post({ remove: 1 });
   expect(refused).toMatchObject({ status: 409, json: { error: "conflict", forceable: true } });
-  expectTexts([refused.json.message], /members 0,2 .*replica 2 is cut off/);
+  expectTexts([refused.json.message], /members 0,2 .*1 reachable, 2 needed.*replica 2 is cut off/);
   await service.step({ heal: "all" });
   await service.step({ crash: 2 });
-  expectTexts([(await post({ remove: 1 })).json.message], /members 0,2 .*replica 2 does not answer/);
+  expectTexts(
+    [(await post({ remove: 1 })).json.message],
+    /members 0,2 .*1 reachable, 2 needed.*replica 2 does not answer/,
+  );
   expect((await post({ remove: 1 }, "?force=perhaps")).status).toBe(400);
   expect((await service.cluster()).changing).toBe(false);
 

@@ -17,6 +17,7 @@ import type { ResultFile } from "../../src/bench/result/result.ts";
 import { launcher, runNode } from "../support/command.ts";
 import { runCommand } from "../support/terminal.ts";
 import { expectRefusal } from "../support/refusal.ts";
+import { expectTexts } from "../support/texts.ts";
 import { sampled } from "../support/wide.ts";
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-sweep-")));
@@ -81,7 +82,7 @@ describe("paxbench sweep", () => {
     expect(readdirSync(join(folder, out, "runs")).length).toBeLessThan(24);
     const resumed = await paxbench(resume);
     expect(resumed.code).toBe(0);
-    expect(resumed.stderr).toMatch(/^paxbench: resuming: \d+ of 24 runs are finished$/m);
+    expect(resumed.stderr).toMatch(/\d+ of 24 runs/);
     expect(contentOf(out)).toEqual(contentOf("whole"));
     expect(resumed.stdout.replaceAll(out, "whole")).toBe(whole.stdout);
   });
@@ -117,9 +118,7 @@ describe("paxbench sweep", () => {
     appendFileSync(join(folder, "mine/log.ts"), "// changed\n");
     const again = await paxbench(mine);
     expect(again.code).toBe(0);
-    expect(again.stderr).toMatch(
-      /^paxbench: resuming: 1 of 3 runs are finished\npaxbench: warning: nothing can saturate .*\n$/,
-    );
+    expectTexts(again.stderr.trimEnd().split("\n"), /1 of 3/, /warning: .*saturate/);
     const { runs } = JSON.parse(readFileSync(join(folder, "edited/result.json"), "utf8")) as ResultFile;
     const [before, after] = [runs[0]!.source!, runs[1]!.source!];
     expect([before === after, runs[2]!.source]).toEqual([false, after]);

@@ -6,7 +6,7 @@ import { afterAll, expect, it } from "vitest";
 import type { ResultFile } from "../../src/bench/result/result.ts";
 import { runCommand } from "../support/terminal.ts";
 import { rowsWith, sampled } from "../support/wide.ts";
-import { expectMessage } from "../support/refusal.ts";
+import { expectMessage, expectRefusal } from "../support/refusal.ts";
 
 const folder = realpathSync(mkdtempSync(join(tmpdir(), "paxbench-released-")));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -79,10 +79,7 @@ sampled(
 it("a sweep of all protocols goes on by the same command, with the four that were all", async () => {
   copied("all", "sweep-all");
   const words = "sweep -p all --transport sim --clients 1 --duration 200ms --warmup 0s --no-report --out all --vary";
-  expect(await paxbench(`${words} conflict=0,0.5`)).toMatchObject({
-    code: 2,
-    stderr: expect.stringContaining("has another sweep"),
-  });
+  expectRefusal(await paxbench(`${words} conflict=0,0.5`), "--out all");
   const { code, stderr } = await paxbench(`${words} conflict=0,1`);
   expect(code).toBe(0);
   expectMessage(stderr, "2 of 8");

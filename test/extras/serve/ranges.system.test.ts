@@ -95,6 +95,8 @@ test.each([
 test("the data are refused with other partitions, and the cluster file stays", async () => {
   const file = () => readFileSync(join(folder, "data", "cluster.yaml"), "utf8");
   const before = file();
-  expectRefusal(await runCommand("serve --listen 0 --data data --partitions 2".split(" "), folder), "--partitions 2");
+  const ended = await runCommand("serve --listen 0 --data data --partitions 2".split(" "), folder);
+  expectRefusal(ended, "--partitions 2");
+  expect(ended.stderr).toContain("--partitions 3");
   expect(file()).toBe(before);
 });
