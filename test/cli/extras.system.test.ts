@@ -2,8 +2,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { launcher, runNode } from "../support/command.ts";
-import { sampled } from "../support/wide.ts";
+import { launcher, runNode, untilMeasured } from "../support/command.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-extras-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -27,7 +26,8 @@ const sources = new URL("../../src/", import.meta.url).href;
 /** Returns the modules that a command loads. Those of src have paths from there, and the others URLs. */
 const loadedBy = async (words: string, code = 0): Promise<string[]> => {
   writeFileSync(log, "");
-  expect(await runNode(["--import", hook, launcher, ...words.split(" ")], folder)).toMatchObject({ code });
+  const ended = await untilMeasured(() => runNode(["--import", hook, launcher, ...words.split(" ")], folder));
+  expect(ended).toMatchObject({ code });
   const urls = readFileSync(log, "utf8").split("\n");
   return urls.map((url) => url.replace(sources, ""));
 };
@@ -47,11 +47,7 @@ const cases = [
 
 const isForDrawing = (file: string): boolean => file === "report/index.ts" || file.includes("/node_modules/vega");
 
-sampled(
-  it,
-  cases,
-  ([words]) => !words.startsWith("saturate"),
-)("%s loads no extra, and the report only to draw it", async (words, needed) => {
+it.each(cases)("%s loads no extra, and the report only to draw it", async (words, needed) => {
   const loaded = await loadedBy(words);
   expect(loaded).toContain(needed);
   expect(loaded.filter((file) => file.startsWith("extras/"))).toEqual([]);

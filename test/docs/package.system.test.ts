@@ -20,7 +20,7 @@ import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from "vitest";
 import { EtcdClient } from "../extras/serve/etcd-client.ts";
 import { codeBlocks } from "../support/code-blocks.ts";
-import { runNode } from "../support/command.ts";
+import { runNode, untilMeasured } from "../support/command.ts";
 import { descendantsOf, isPaused, watchDescendants } from "../support/processes.ts";
 import { packedInto } from "../support/pack.ts";
 import { wide } from "../support/wide.ts";
@@ -122,7 +122,7 @@ const commands = [
   ],
 ] as const;
 it.each(commands)("%s", async (words, output) => {
-  const { code, stdout, stderr } = await runNode([launcher, ...words.split(" ")], commonJs);
+  const { code, stdout, stderr } = await untilMeasured(() => runNode([launcher, ...words.split(" ")], commonJs));
   expect([code, stderr]).toEqual([0, ""]);
   expect(stdout).toMatch(output);
 });

@@ -29,7 +29,8 @@ const startEtcd = async (): Promise<string> => {
 
 const startOurs = async (protocol: string): Promise<string> => {
   const [port] = await freePorts(1);
-  const service = await Service.start(["-p", protocol, "--etcd-listen", `${port}`, "--data", "data"], folderWith());
+  const flags = `-p ${protocol} --etcd-listen ${port} --data data --timeout 60s`;
+  const service = await Service.start(flags.split(" "), folderWith());
   onTestFinished(() => service.stop());
   return `http://127.0.0.1:${port}`;
 };

@@ -53,3 +53,10 @@ export const runNode = async (
   clearInterval(timer);
   return { code, stdout, stderr: withoutProgress(stderr) };
 };
+
+/** On a busy machine, a short live run may send no request in its window, and exits with 3. Then it is repeated, at most twice. */
+export const untilMeasured = async (run: () => Promise<Ended>): Promise<Ended> => {
+  let ended = await run();
+  for (let repeats = 0; ended.code === 3 && repeats < 2; repeats++) ended = await run();
+  return ended;
+};

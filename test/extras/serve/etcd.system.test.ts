@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { status } from "@grpc/grpc-js";
 import { expect, onTestFinished, test } from "vitest";
 import { freePorts } from "../../../src/hosts/runtime/processes/ports.ts";
 import { Service } from "../../support/service.ts";
@@ -97,13 +98,21 @@ sampled(test, ["raft", "epaxos"])(
   },
 );
 
-/** The clients of this service do not retry, so no request may time out on a busy machine. */
+/** The timeout is long, because the clients of this service do not retry. */
 const singleReplica = ["-p", "raft", "--replicas", "1", "--timeout", "60s"];
 
-test("a lease lasts while it is renewed, and ends when it is not", async () => {
+// etcd-gateways.test.ts shows in virtual time that a renewal extends a lease.
+test("a lease that is not renewed ends with its key, and another stays", async () => {
   const { client } = await started(...singleReplica);
-  for (const id of [1, 2]) await client.call("Lease/LeaseGrant", { id, ttl: id === 1 ? 30 : 2 });
-  for (const id of [1, 2]) await client.call("KV/Put", { key: bytes(`k${id}`), lease: id });
+  const putWithLease = async (id, ttl) => {
+    await client.call("Lease/LeaseGrant", { id, ttl });
+    return client.call("KV/Put", { key: bytes(`k${id}`), lease: id });
+  };
+  // On a busy machine, the short lease may end before its key is written.
+  await until(() =>
+    putWithLease(2, 2).catch((error) => (error.code === status.NOT_FOUND ? null : Promise.reject(error))),
+  );
+  await putWithLease(1, 30);
   const stream = client.stream("Lease/LeaseKeepAlive");
   const renewed = async (id) => (stream.write({ id }), (await once(stream, "data"))[0].ttl ?? 0);
   const keys = async () =>
