@@ -2,11 +2,11 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { chromium } from "playwright-core";
-import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { launcher, runNode } from "../support/command.ts";
+import { beforeAll, expect, onTestFinished, test } from "vitest";
+import { browserOfFile } from "../support/browser.ts";
 import { folderWith } from "../support/saved.ts";
 import { Service } from "../support/service.ts";
+import { runCommand } from "../support/terminal.ts";
 import { wide } from "../support/wide.ts";
 
 const example = fileURLToPath(new URL("../../docs/examples/editor/", import.meta.url));
@@ -19,19 +19,12 @@ const started = async (args, folder) => {
 };
 const machine = ["--machine", join(example, "machine.ts")];
 const timeout = 60_000;
-let browser;
-beforeAll(async () => {
-  execFileSync("npm", ["run", "prestart"], { cwd: example });
-  const executablePath = execFileSync("sh", ["-c", "command -v chromium || command -v chromium-browser"], {
-    encoding: "utf8",
-  }).trim();
-  browser = await chromium.launch({ executablePath });
-}, 240_000);
-afterAll(() => browser?.close());
+const browser = browserOfFile();
+beforeAll(() => void execFileSync("npm", ["run", "prestart"], { cwd: example }));
 
 /** Each page is in a browser context of its own. `oddities` collects errors of scripts, and requests to other places. */
 const opened = async (url, oddities) => {
-  const page = await browser.newPage();
+  const page = await browser().newPage();
   page.setDefaultTimeout(timeout);
   page.on("pageerror", (error) => oddities.push(error.message));
   page.on("request", (request) => request.url().startsWith(url) || oddities.push(request.url()));
@@ -45,10 +38,7 @@ test("its types are right", () =>
   expect(spawnSync("npx", ["tsc", "-p", example], { encoding: "utf8" })).toMatchObject({ status: 0, stdout: "" }));
 
 test("its machine passes fuzz", async () => {
-  const { code, stdout } = await runNode(
-    [launcher, ..."fuzz -p epaxos --seeds 3".split(" "), ...machine],
-    folderWith({}),
-  );
+  const { code, stdout } = await runCommand([..."fuzz -p epaxos --seeds 3".split(" "), ...machine], folderWith({}));
   expect({ code, stdout }).toMatchObject({ code: 0 });
 });
 
