@@ -57,14 +57,22 @@ const common: TestUserConfig = {
 };
 
 /**
- * V8 optimizes the simulator worse once it has seen many tests, and one test searches the whole heap. So these long files get a
- * worker of their own.
+ * V8 optimizes worse once it has seen many tests, and a profile or a search of the heap costs more in a used worker. So these
+ * files are cheaper in a worker of their own.
  */
-const longFiles = [
+const isolatedFiles = [
   "test/bench/run/partitions.test.ts",
+  "test/bench/saturation/knee-refuted.simulation.test.ts",
+  "test/cluster/client/transaction-crashes.simulation.test.ts",
   "test/conformance.test.ts",
   "test/extras/studies/rank/placements.test.ts",
+  "test/hosts/runtime/node/profile.test.ts",
   "test/mutants/recorded-seeds.simulation.test.ts",
+  "test/protocols/epaxos/execution.test.ts",
+  "test/protocols/epaxos/runs.simulation.test.ts",
+  "test/protocols/waiting.simulation.test.ts",
+  "test/report/files.test.ts",
+  "test/sdk/text/limits.simulation.test.ts",
 ];
 
 /** These files have no simulations, so loading them would be wasted. */
@@ -86,8 +94,8 @@ const kinds: Record<string, TestUserConfig> = {
   },
   simulation: {
     projects: [
-      simulations("long", { include: longFiles, isolate: true }),
-      simulations("short", { exclude: [...common.exclude!, system, ...longFiles, ...onlyQuick] }),
+      simulations("isolated", { include: isolatedFiles, isolate: true }),
+      simulations("shared", { exclude: [...common.exclude!, system, ...isolatedFiles, ...onlyQuick] }),
     ],
   },
   system: { include: [system], exclude: [firstCommand, ...outsideSlice] },
