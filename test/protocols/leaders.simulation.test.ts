@@ -102,7 +102,7 @@ describe.each([
     expect(counts.longestStall).toBeLessThan(3 * second);
   });
 
-  test.each(seeds(3))("loses no acknowledged write when all replicas crash during writes (seed %i)", (seed) => {
+  sampled(test, seeds(3))("loses no acknowledged write when all replicas crash during writes (seed %i)", (seed) => {
     const { leaderChanges } = countsOf({
       seed,
       sync: 8 * millisecond,
@@ -115,7 +115,7 @@ describe.each([
     expect(leaderChanges).toBeGreaterThanOrEqual(2);
   });
 
-  test.each(seeds(3))("loses no acknowledged write in a rolling restart (seed %i)", (seed) => {
+  sampled(test, seeds(3))("loses no acknowledged write in a rolling restart (seed %i)", (seed) => {
     const steps = [0, 1, 2, 3, 4].flatMap((replica) => [
       [1 + 3 * replica, { type: "crash", replica }] as const,
       [3 + 3 * replica, { type: "restart", replica }] as const,

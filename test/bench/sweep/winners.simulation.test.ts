@@ -1,6 +1,5 @@
 // @module-tag simulation
 /** The built-in plans must name the same winners whatever the settings that should not matter. */
-// @module-tag wide
 import { expect, test } from "vitest";
 import type { RunFlags } from "../../../src/bench/plan/flags.ts";
 import { planOf } from "../../../src/bench/plan/plan.ts";
@@ -12,6 +11,7 @@ import { contenders, isAhead, isBetter } from "../../../src/report/findings/rank
 import { outageMeasureOf } from "../../../src/report/series/measures.ts";
 import { flagsOf } from "../../support/flags.ts";
 import { simulatedResults } from "../../support/simulated-result.ts";
+import { wide } from "../../support/wide.ts";
 
 /** With `PAXBENCH_ALL_POINTS=1`, each plan runs whole. */
 const isWhole = process.env["PAXBENCH_ALL_POINTS"] === "1";
@@ -84,11 +84,11 @@ test.each<[string, string[], Partial<RunFlags>]>([
   ["who-wins", ["conflict=0.1,0.5", "rate=150", "leader=best"], { protocol: pair }],
   ["failover", ["conflict=1"], { protocol: [...pair, "omnipaxos"], repeat: "5" }],
   ["slow-replica", ["scenario=follower-always-slow"], { protocol: pair, repeat: "1" }],
-])("no winner of %s turns into a loser", { timeout }, async (name, vary, typed) => {
+])("no winner of %s turns into a loser", { ...wide, timeout }, async (name, vary, typed) => {
   expect(await (isWhole ? reversals(name) : reversals(name, vary, typed))).toEqual([]);
 });
 
-test("a winner does turn into a loser if slow-replica measures the onset", { timeout }, async () => {
+test("a winner does turn into a loser if slow-replica measures the onset", { ...wide, timeout }, async () => {
   const found = await reversals("slow-replica", ["scenario=follower-slow", "conflict=0"], {
     protocol: pair,
     repeat: "1",
