@@ -27,9 +27,9 @@ const startEtcd = async (): Promise<string> => {
   return members[0]!.endpoint;
 };
 
-const startOurs = async (protocol: string): Promise<string> => {
+const startOurs = async (protocol: string, spares = 0): Promise<string> => {
   const [port] = await freePorts(1);
-  const flags = `-p ${protocol} --etcd-listen ${port} --data data --timeout 60s`;
+  const flags = `-p ${protocol} --spares ${spares} --etcd-listen ${port} --data data --timeout 60s`;
   const service = await Service.start(flags.split(" "), folderWith());
   onTestFinished(() => service.stop());
   return `http://127.0.0.1:${port}`;
@@ -215,7 +215,7 @@ describe("etcdctl", () => {
   });
 
   test("takes turns at a lock and in an election, and describes the cluster", wide, async () => {
-    const client = new EtcdClient(await startOurs("raft"));
+    const client = new EtcdClient(await startOurs("raft", 1));
     onTestFinished(() => client.close());
     for (const [name, words] of [
       ["l", "lock l"],

@@ -160,7 +160,10 @@ test("it asks for a token, offers what its role allows, and shows markup as text
     `import raft from "${raft.href}"; export default { ...raft, name: "odd", title: "${markup}" };`,
   );
   writeFileSync(join(folder, "tokens"), "reader-0123456789 read\nadmin-0123456789\n");
-  const service = await Service.start(["-p", "./odd.ts", "--replicas", "1", "--tokens", "tokens"], folder);
+  const service = await Service.start(
+    ["-p", "./odd.ts", "--replicas", "1", "--spares", "0", "--tokens", "tokens"],
+    folder,
+  );
   onTestFinished(() => service.stop());
   const { page, oddities, press } = await opened(service.url);
   const signIn = async (token) => {
@@ -214,7 +217,7 @@ test("an EventSource misses nothing across a restart, also if it comes while the
 sampled(test, ["inproc", "tcp"])("run --watch shows a benchmark: %s", async (transport) => {
   const args = ["run", "-p", "multipaxos", "--watch", "--transport", transport, "--rate", "300", "--duration", "2m"];
   writeFileSync(join(folder, "split.yaml"), "name: split\nsteps: [{ at: 4s, partition: [[0], [1], [2]] }]");
-  const run = spawn(process.execPath, [launcher, ...args, "--scenario", "split.yaml"], { cwd: folder });
+  const run = spawn(process.execPath, [launcher, ...args, "--scenario", "split.yaml", "--no-report"], { cwd: folder });
   const ended = once(run, "close");
   onTestFinished(() => void run.kill());
   const [line] = await once(run.stderr.setEncoding("utf8"), "data");

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { fuzz, type FuzzOutcome } from "../../../src/extras/fuzz/fuzz.ts";
+import runSeeds, { trace } from "../../../src/extras/fuzz/task.ts";
 import { loadProtocol, resolvePlugin } from "../../../src/hosts/plugins/modules.ts";
 import { chooseJobs } from "../../../src/hosts/runtime/threads/pool.ts";
 import { launcher, runNode } from "../../support/command.ts";
@@ -48,14 +49,33 @@ const fileOf = (source: string): string => {
   return file;
 };
 
+const subjectOf = (source: string) => ({
+  protocol: pathToFileURL(fileOf(source)).href,
+  options: {},
+  workload: resolvePlugin("workload", "mixed", folder),
+  workloadOptions: { keys: 2, reads: 0.5 },
+});
+const limits = { replicas: 3 };
+
 const fuzzed = (
   source: string,
   { seeds = 2, timeout = 120_000, signal = new AbortController().signal, progress = () => {} },
-): Promise<FuzzOutcome> => {
-  const protocol = pathToFileURL(fileOf(source)).href;
-  const workload = resolvePlugin("workload", "mixed", folder);
-  const subject = { protocol, options: {}, workload, workloadOptions: { keys: 2, reads: 0.5 } };
-  return fuzz({ subject, firstSeed: 5, seeds, limits: { replicas: 3 }, trace: false, timeout }, progress, signal);
+): Promise<FuzzOutcome> =>
+  fuzz({ subject: subjectOf(source), firstSeed: 5, seeds, limits, trace: false, timeout }, progress, signal);
+
+const failureOfCampaign = async (source: string) => {
+  const { failures, interrupted } = await fuzzed(source, { seeds: 1 });
+  expect(interrupted).toBeNull();
+  return failures[0]!;
+};
+
+/** Finds, shrinks and traces a failure as a campaign does, but without starting its two threads. */
+const failureInThisThread = async (source: string) => {
+  const subject = subjectOf(source);
+  const [{ failure }] = await runSeeds({ subject, seeds: [5], limits, shrink: true });
+  const { findings } = await trace({ subject, seed: 5, limits: failure.limits });
+  expect(findings).toContainEqual(failure.finding);
+  return failure;
 };
 
 describe("fuzz finds a protocol that", () => {
@@ -66,9 +86,9 @@ describe("fuzz finds a protocol that", () => {
       "invariants",
       /^replica \d at \d+ µs: TypeError: out of order \(\S+:\d+\)$/,
     ],
-    ["never answers", {}, "liveness", /requests open 30 s after/],
+    ["never answers", {}, "liveness", / 30 s /],
     ["answers at once, without replication", { onRequest: "effects.execute(given);" }, "ledger", /executed/],
-    ["ends its thread", { onMessage: "process.exit(0);" }, "exception", /^the thread of the run ended: /],
+    ["ends its thread", { onMessage: "process.exit(0);" }, "exception", /thread/],
     [
       "sets a timer of no delay for ever",
       { start: "effects.setTimer('tick', 0);", onTimer: "effects.setTimer('tick', 0);" },
@@ -81,29 +101,24 @@ describe("fuzz finds a protocol that", () => {
       "invariants",
       /^replica 0 at 0 µs: RangeError: setTimer\("tick", NaN\)/,
     ],
-    [
-      "sets a timer it has not declared",
-      { start: "effects.setTimer('tock', 1);" },
-      "invariants",
-      /: TypeError: stranger has no timer "tock" /,
-    ],
+    ["sets a timer it has not declared", { start: "effects.setTimer('tock', 1);" }, "invariants", /TypeError.*"tock"/],
     [
       "answers each message with more",
       { onMessage: "if (from !== env.self) for (let i = 0; i < 3; i++) effects.send(from, message);" },
       "exception",
-      /messages or timers multiply$/,
+      /multiply/,
     ],
     [
       "talks to itself for ever",
       { onMessage: "effects.send(env.self, message); effects.send(env.self, message);" },
       "invariants",
-      /stranger: own messages cause own messages without end: \d+ so far, the last "tell"$/,
+      /own messages.*"tell"/,
     ],
     [
       "sends to no replica",
       { onRequest: "effects.send(3, { type: 'tell', command: given });" },
       "invariants",
-      /: RangeError: no replica 3: there are 0 to 1 /,
+      /RangeError.*replica 3.* 0 to 1 /,
     ],
     [
       "does things later",
@@ -111,20 +126,17 @@ describe("fuzz finds a protocol that", () => {
         more: "create: () => ({ restore() {}, start() {}, async onRequest() {}, onMessage() {}, onTimer() {}, status: () => ({}) }),",
       },
       "invariants",
-      /: TypeError: stranger: onRequest makes a promise; allowed: a method that runs to its end$/,
+      /TypeError.*onRequest.*promise/,
     ],
-    [
-      "makes no replica",
-      { more: "create: () => ({ restore() {} })," },
-      "invariants",
-      /: TypeError: stranger: what create returns has no method start$/,
-    ],
+    ["makes no replica", { more: "create: () => ({ restore() {} })," }, "invariants", /TypeError.*create.*start/],
   ];
-  it.each(cases)("%s", async (_, parts, kind, detail) => {
-    const { failures, interrupted } = await fuzzed(stranger(parts), { seeds: 1 });
-    expect(interrupted).toBeNull();
-    expect(failures[0]).toMatchObject({ seed: 5, finding: { kind } });
-    expect(failures[0]!.finding.detail).toMatch(detail);
+  it.each(cases)("%s", async (name, parts, kind, facts) => {
+    // A campaign treats all broken invariants alike, so only one of them goes through its threads.
+    const find = kind === "invariants" && name !== "throws" ? failureInThisThread : failureOfCampaign;
+    const { seed, finding } = await find(stranger(parts));
+    expect([seed, finding.kind, finding.detail]).toEqual([5, kind, expect.stringMatching(facts)]);
+    // The numbers, and the lines about each replica, change with what a seed draws.
+    expect(finding.detail.split("\n")[0].replaceAll(/\w+(?=\.mjs)|\d+/g, "…")).toMatchSnapshot();
   });
 
   it("does not return", async () => {
