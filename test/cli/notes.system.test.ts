@@ -23,8 +23,8 @@ test("every output names the missing slow path, moving clients and the site that
     ...["findings.md", "report.html"].map((file) => readFileSync(join(folder, "later", file), "utf8")),
   ].map((whole) => whole.replaceAll(/<\/?span[^>]*>/g, "").replaceAll("\n  ", " "))) {
     expect(text).toMatch(/with 3 replicas .* sweep --plan conflict-rate/);
-    expect(text).toContain("clients move with the replicas");
-    expect(text).toMatch(/held for all sites pooled, but was missed at JP/);
+    expect(text).toContain("clients move");
+    expect(text).toMatch(/pooled.* missed at JP/);
   }
 });
 

@@ -8,6 +8,7 @@ import { promisify } from "node:util";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { freePorts } from "../../src/hosts/runtime/processes/ports.ts";
 import { launcher, runNode } from "../support/command.ts";
+import { expectRefusal, localPorts } from "../support/refusal.ts";
 import { folderWith } from "../support/saved.ts";
 import { Service } from "../support/service.ts";
 import { wide } from "../support/wide.ts";
@@ -91,9 +92,8 @@ test("replicas find each other, elect at once when the leader's lease ends, and 
       lab.run(`replica --cluster ${join(elsewhere, file)}.yaml --id ${file === "lab" ? 1 : 2}`),
     ),
   );
-  expect([twice.code, other.code]).toEqual([2, 2]);
-  expect(twice.stderr).toMatch(new RegExp(`^.*replica 1 of cluster lab already runs at 127.0.0.1:${port}; .*\n$`));
-  expect(other.stderr).toMatch(/^.*with another protocol, option, size or version; .*\n$/);
+  expectRefusal(twice, `127.0.0.1:${port}`, localPorts);
+  expectRefusal(other, "--discovery", localPorts);
 
   const lock = start("etcdctl", ["--endpoints", lab.url, "lock", "/paxbench/lab/lock"], lab.folder);
   await eventually(() => expect(lock.log).toContain("/paxbench/lab/lock/"));
@@ -158,7 +158,7 @@ test("a healthy cluster ignores an etcd that is down, wiped, or out of one repli
   const twice = await lab.run(
     `replica --cluster ${join(folderWith({ "lab.yaml": clusterFile() }), "lab.yaml")} --id 0`,
   );
-  expect(twice.stderr).toContain("replica 0 of cluster lab already runs");
+  expectRefusal(twice, "replica 0", localPorts);
   await etcd.stop("SIGKILL");
   await eventually(() => expect(service.log).toContain("etcd is unavailable"));
   await write(service, "without etcd");

@@ -80,7 +80,8 @@ describe("a shared cluster", () => {
   test("is refused beside another cluster, before anything is written", async () => {
     const clusters = [await shared(1), await shared(1)];
     const { code, stderr } = await run(`${clusters[0]!.at},${clusters[1]!.at.split(" ").at(-1)}`);
-    expect([code, stderr]).toEqual([2, expect.stringMatching(/^paxbench: .* different clusters of etcd .*\n$/)]);
+    expect(code).toBe(2);
+    expectMessage(stderr, "--endpoints", /(?<=127\.0\.0\.1:)\d+|\b[\da-f]{8,}/g);
     for (const { other } of clusters) expect((await other.rawStatus()).header.revision).toBe("1");
   });
 

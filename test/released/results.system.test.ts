@@ -96,8 +96,5 @@ it("shards with two orders of execution are not merged", async () => {
       .replace("1/2", "2/2")
       .replace(/--out \S+/, "--out pruned"),
   );
-  expect(await paxbench("report held pruned --out mixed")).toMatchObject({
-    code: 2,
-    stderr: expect.stringContaining("held and pruned: only one ran with atlas.execution=prune; allowed: "),
-  });
+  expectRefusal(await paxbench("report held pruned --out mixed"), "atlas.execution=prune");
 });

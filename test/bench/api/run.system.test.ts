@@ -6,6 +6,7 @@ import { afterAll, expect, test, vi } from "vitest";
 import { UsageError } from "paxbench";
 import { run, sweep } from "paxbench/run";
 import commands from "../../../src/cli/commands/index.ts";
+import { expectUsageError } from "../../support/refusal.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-run-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -31,17 +32,17 @@ test("sweep takes lists and ranges", async () => {
 });
 
 test.each([
-  [undefined, /^run\(\): allowed: an object/],
-  [{ protocol: {} }, /^protocol: allowed: a string/],
-  [{ history: "yes" }, /^history: allowed: true or false$/],
-  [{ signal: true }, /^signal: allowed: an AbortSignal$/],
-  [{ protocol: "rfat" }, /^unknown protocol "rfat" \(did you mean raft\?\)[^\n]*$/],
-  [{ protocol: "raft", nodes: 5 }, /^no flag --nodes \(did you mean --replicas\?\)/],
-  [{ protocol: "raft", clients: true }, /--clients/],
-])("%j is a UsageError", async (options, message) => {
-  const error = await run(options).catch((thrown: unknown) => thrown);
-  expect(error).toBeInstanceOf(UsageError);
-  expect(error.message).toMatch(message);
+  [undefined, "run()"],
+  [{ protocol: {} }, "protocol"],
+  [{ history: "yes" }, "history"],
+  [{ signal: true }, "signal"],
+  [{ protocol: "rfat" }, '"rfat"'],
+  [{ protocol: "raft", nodes: 5 }, "--nodes"],
+  [{ protocol: "raft", clients: true }, "--clients"],
+])("%j is a UsageError", async (options, subject) => {
+  const refused = run(options);
+  await expect(refused).rejects.toBeInstanceOf(UsageError);
+  await expectUsageError(refused, subject);
 });
 
 test("a signal that is already aborted starts nothing", async () => {

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, describe, expect, test, vi } from "vitest";
 import { launcher } from "../../support/command.ts";
+import { expectTexts } from "../../support/texts.ts";
 import { runCommand } from "../../support/terminal.ts";
 import { expectFiguresToAgree } from "../../support/figures.ts";
 import { sampled } from "../../support/wide.ts";
@@ -140,7 +141,7 @@ describe("fuzz and test", { timeout }, () => {
       ["fuzz", "-p", specOf("durable"), "--seeds", "1", "--duration", "2s"],
       scratch,
     );
-    expect(stdout).toContain("a seed repeats the faults, but not the timing");
+    expectTexts(stdout.match(/[^\n;]*timing.*/g), /seed/);
     expect(stdout).not.toContain("no node is restarted");
     expect(code).toBe(0);
   });

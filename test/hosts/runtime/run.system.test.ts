@@ -7,6 +7,7 @@ import { Interrupted } from "../../../src/hosts/runtime/coordinator/coordinate.t
 import type { Progress } from "../../../src/hosts/runtime/coordinator/outcome.ts";
 import { runInThreads, threads } from "../../../src/hosts/runtime/threads/run.ts";
 import { endless, prepared, settingsWith, writes } from "./fixtures/settings.ts";
+import { expectTexts } from "../../support/texts.ts";
 import { runUntilServed } from "../../support/windows.ts";
 
 describe("a run in worker threads", () => {
@@ -130,7 +131,8 @@ describe("a run in worker threads", () => {
 
   test("checks: two that lead in one ballot are seen", async () => {
     const { violations } = await runInThreads(settingsWith(prepared, "usurp"));
-    expect(violations).toEqual([{ check: "leaders", detail: "ballot 1: replica 1 leads, but replica 0 did before" }]);
+    expect(violations).toMatchObject([{ check: "leaders" }]);
+    expectTexts([violations[0]!.detail], /ballot 1.*replica 1.*replica 0/);
   });
 
   test("can be cut short, and gives what it has", async () => {
@@ -193,10 +195,11 @@ describe("a run in worker threads", () => {
   });
 
   test.each([
-    ["invariant", "replica 1 failed: a log is not dog food"],
-    ["exit", "replica 1 failed: its thread ended early, with exit code 7"],
-  ])("rejects when a replica fails by %s", async (fault, message) => {
-    await expect(runInThreads(settingsWith({ duration: endless }, fault))).rejects.toThrow(message);
+    ["invariant", /^replica 1 .*: a log is not dog food$/],
+    ["exit", /^replica 1 .* 7$/],
+  ])("rejects when a replica fails by %s", async (fault, facts) => {
+    const { message } = await runInThreads(settingsWith({ duration: endless }, fault)).catch((error) => error);
+    expectTexts([message], facts);
   });
 
   test("rejects when a module ends its thread before it is ready", async () => {

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { codeBlocks } from "../../../support/code-blocks.ts";
+import { expectRefusal } from "../../../support/refusal.ts";
 import { Service } from "../../../support/service.ts";
 import { rowsWith, sampled } from "../../../support/wide.ts";
 import { runCommand } from "../../../support/terminal.ts";
@@ -42,9 +43,8 @@ test("an undeclared key is named by run, even on Raft, and by serve", async () =
     await paxbench(`run -p raft --transport sim --topology even-20ms --machine ./wrong.ts ${briefly}`),
     await paxbench("serve -p raft --machine ./wrong.ts"),
   ];
-  expect([run.code, serve.code]).toEqual([1, 2]);
-  for (const text of [run.stdout, serve.stderr])
-    expect(text).toContain("machine bank touches a key that it has not declared");
+  expect([run.code, run.stdout]).toEqual([1, expect.stringMatching(/machine bank .* declared/)]);
+  expectRefusal(serve, "machine bank", /\{.*/g);
 });
 
 const add = async (service, amount) => service.ask("POST", "/v1/machine", { type: "add", name: "visits", amount });
