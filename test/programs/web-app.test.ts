@@ -1,29 +1,21 @@
 /** A web application of another origin uses the service in Chromium, which has to be on the PATH. */
-import { execFileSync } from "node:child_process";
 import { once } from "node:events";
 import { createServer } from "node:http";
-import { chromium } from "playwright-core";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { browserOfFile } from "../support/browser.ts";
 import { folderWith } from "../support/saved.ts";
 import { Service } from "../support/service.ts";
 import { sampled, wide } from "../support/wide.ts";
 
 const token = "writer-0123456789";
 const site = createServer((_, response) => response.setHeader("Content-Type", "text/html").end("<title>app</title>"));
-let browser;
+const browser = browserOfFile();
 let origin;
 beforeAll(async () => {
-  const executablePath = execFileSync("sh", ["-c", "command -v chromium || command -v chromium-browser"], {
-    encoding: "utf8",
-  }).trim();
-  browser = await chromium.launch({ executablePath });
   await once(site.listen(0, "127.0.0.1"), "listening");
   origin = `http://127.0.0.1:${site.address().port}`;
-}, 60_000);
-afterAll(async () => {
-  await browser.close();
-  site.close();
 });
+afterAll(() => void site.close());
 
 const started = async (...more) => {
   const args = [..."-p raft --replicas 1 --spares 0 --durability none --allow-origin".split(" "), origin, ...more];
@@ -33,7 +25,7 @@ const started = async (...more) => {
 };
 
 const opened = async (url) => {
-  const page = await browser.newPage();
+  const page = await browser().newPage();
   await page.goto(url);
   return page;
 };
