@@ -108,6 +108,14 @@ describe.each(accidentKinds)("%s", (kind) => {
     expect(sweepSummary(result)).toMatch(new RegExp(`protocol-1 +${name} +${hasNumbers ? "777,777" : "–"}`));
   });
 
+  test("a series without another run is marked in the figures, if they show it", () => {
+    const figures = JSON.stringify(figuresOf(sourceOf(resultOf(live(0), live(1, had(kind))))));
+    expect([figures.includes(`Protocol A (${name})`), figures.includes(`Protocol B (${name})`)]).toEqual([
+      false,
+      hasNumbers,
+    ]);
+  });
+
   test("a result without another run still has a report", () => {
     const only = live(0, had(kind));
     expect(pageOf(sourceOf(resultOf(only)))).toContain(`Accident: ${name}`);

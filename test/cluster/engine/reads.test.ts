@@ -48,6 +48,14 @@ test("a local read waits for what its client has seen, be it executed or install
   expect(inStep(other, () => other.effects.install!(one.effects.snapshot!()))).toContain("respond 2.-1 ok [9]");
 });
 
+test("a local read does not wait for what another client has seen", () => {
+  const puppet = started();
+  puppet.requests(0, put(1, 0, "k", 9));
+  puppet.requests(0, read(2, "local", 1), read(3, "local", 2));
+  const events = inStep(puppet, () => puppet.effects.execute(puppet.commands[0]!));
+  expect(events.filter((event) => /^respond [23]/.test(event))).toEqual(["respond 2.-1 ok [9]"]);
+});
+
 test("an open read is rejected when a snapshot is installed, which may cover it", () => {
   const puppet = started();
   puppet.requests(0, read(1, "index"));

@@ -43,6 +43,14 @@ describe("PBFT with f traitors", () => {
     expect(runWith(pbft, 4, [{ type: "corrupt", replica: 3, share: 1 }]).droppedMessages).toBeGreaterThan(0);
     expect(runWith(pbft, 4, [lie(3)]).droppedMessages).toBe(0);
   });
+
+  test("gets no corrupt message from a traitor that is also silent", simulation, () => {
+    const faults = [
+      { type: "silent", replica: 3 },
+      { type: "corrupt", replica: 3, share: 1 },
+    ];
+    expect(runWith(pbft, 4, faults).droppedMessages).toBe(0);
+  });
 });
 
 describe("the checkers find a violation", () => {

@@ -27,6 +27,7 @@ test("each command has MadKV's reply", async () => {
     ["GET k", "GET k 3"],
     ["SCAN k ka", "SCAN k ka BEGIN\n  k 3\n  ka 4\nSCAN END"],
     ["SCAN a k", "SCAN a k BEGIN\n  k 3\nSCAN END"],
+    ["SCAN k k", "SCAN k k BEGIN\n  k 3\nSCAN END"],
     ["SCAN z a", "SCAN z a BEGIN\nSCAN END"],
     ["DELETE k", "DELETE k found"],
     ["DELETE k", "DELETE k not_found"],
