@@ -178,6 +178,20 @@ test("the plan failover gives all protocols the same time to detect a failure", 
   }
 });
 
+// The winners of these plans once depended on the length of the run. sweep/winners looks for other causes, and is wide.
+test(
+  "the faults of failover are equally long, and those of slow-replica begin with the warm-up",
+  simulation,
+  async () => {
+    const [failover, slow] = [await ofPlan("failover", {}), await ofPlan("slow-replica", {})];
+    const times = failover.points.map(({ plan }) => plan.scenario.steps.map(({ at }) => at).join());
+    expect(new Set(times).size).toBe(1);
+    expect(new Set(slow.points.flatMap(({ plan }) => plan.scenario.steps.map(({ inWarmup }) => inWarmup)))).toEqual(
+      new Set([true]),
+    );
+  },
+);
+
 test.each(["failover", "slow-replica", "client-saturation"])(
   "%s takes other protocols and workloads",
   simulation,
