@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { browserOfFile } from "../support/browser.ts";
 import { until } from "../support/cluster.ts";
-import { launcher } from "../support/command.ts";
+import { launcher, waitingFor } from "../support/command.ts";
 import { Service } from "../support/service.ts";
 import { sampled, wide } from "../support/wide.ts";
 
@@ -48,7 +48,7 @@ const opened = async (url) => {
 };
 
 test("its buttons crash, pause, cut, heal and change members", async () => {
-  const service = await Service.start(["-p", "raft", "--set", "preVote=true"], folder);
+  const service = await Service.start(["-p", "raft", "--set", "preVote=true", "--timeout", "60s"], folder);
   onTestFinished(() => service.stop());
   const { page, oddities, shows, press } = await opened(service.url);
   await service.ask("PUT", "/v1/kv/k?replica=1", "v");
@@ -96,7 +96,7 @@ test("its buttons crash, pause, cut, heal and change members", async () => {
 });
 
 test("a visitor writes a key, starts the load, and sees an outage and its end", wide, async () => {
-  const service = await Service.start(["-p", "raft", "--timeout", "3s", "--data", "outage"], folder);
+  const service = await Service.start(["-p", "raft", "--timeout", "20s", "--data", "outage"], folder);
   onTestFinished(() => service.stop());
   const { page, oddities, shows, press, says, lists, counts } = await opened(service.url);
   await says("Serving");
@@ -161,7 +161,7 @@ test("it asks for a token, offers what its role allows, and shows markup as text
   );
   writeFileSync(join(folder, "tokens"), "reader-0123456789 read\nadmin-0123456789\n");
   const service = await Service.start(
-    ["-p", "./odd.ts", "--replicas", "1", "--spares", "0", "--tokens", "tokens"],
+    ["-p", "./odd.ts", "--replicas", "1", "--spares", "0", "--tokens", "tokens", "--timeout", "60s"],
     folder,
   );
   onTestFinished(() => service.stop());
@@ -189,7 +189,7 @@ test("it asks for a token, offers what its role allows, and shows markup as text
 });
 
 test("an EventSource misses nothing across a restart, also if it comes while there is no quorum", wide, async () => {
-  const args = ["-p", "raft", "--data", "restarted"];
+  const args = ["-p", "raft", "--data", "restarted", "--timeout", "60s"];
   let service = await Service.start(args, folder);
   onTestFinished(() => service.stop());
   const { page } = await opened(service.url);
@@ -217,7 +217,10 @@ test("an EventSource misses nothing across a restart, also if it comes while the
 sampled(test, ["inproc", "tcp"])("run --watch shows a benchmark: %s", async (transport) => {
   const args = ["run", "-p", "multipaxos", "--watch", "--transport", transport, "--rate", "300", "--duration", "2m"];
   writeFileSync(join(folder, "split.yaml"), "name: split\nsteps: [{ at: 4s, partition: [[0], [1], [2]] }]");
-  const run = spawn(process.execPath, [launcher, ...args, "--scenario", "split.yaml", "--no-report"], { cwd: folder });
+  const flags = "--warmup 1s --scenario split.yaml --no-report".split(" ");
+  const run = spawn(process.execPath, [waitingFor({ repliesInWarmup: 600 }), launcher, ...args, ...flags], {
+    cwd: folder,
+  });
   const ended = once(run, "close");
   onTestFinished(() => void run.kill());
   const [line] = await once(run.stderr.setEncoding("utf8"), "data");

@@ -18,7 +18,11 @@ beforeAll(async () => {
 afterAll(() => void site.close());
 
 const started = async (...more) => {
-  const args = [..."-p raft --replicas 1 --spares 0 --durability none --allow-origin".split(" "), origin, ...more];
+  const args = [
+    ..."-p raft --replicas 1 --spares 0 --durability none --timeout 60s --allow-origin".split(" "),
+    origin,
+    ...more,
+  ];
   const service = await Service.start(args, folderWith({ tokens: `${token} write\n` }));
   onTestFinished(async () => void (await service.stop()));
   return service;
