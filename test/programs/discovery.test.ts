@@ -93,7 +93,7 @@ test("replicas find each other, elect at once when the leader's lease ends, and 
     ),
   );
   expectRefusal(twice, `127.0.0.1:${port}`, localPorts);
-  expectRefusal(other, "--discovery", localPorts);
+  expectRefusal(other, "option", localPorts);
 
   const lock = start("etcdctl", ["--endpoints", lab.url, "lock", "/paxbench/lab/lock"], lab.folder);
   await eventually(() => expect(lock.log).toContain("/paxbench/lab/lock/"));

@@ -24,7 +24,7 @@ it("the examples are those that were recorded", () => {
 /** Some keys of a live run, such as those of `limit`, need replies in the measured window. */
 const runWithReplies = (words: string[], folder: string) => runCommand(words, folder, { replies: 100 });
 
-/** Each command does its work in a new process once. For these, this is that test, and for saturate it is cli/extras. */
+/** Each command runs once in a new process: these here, and saturate in cli/extras.system.test.ts. */
 const inNewProcess = ["compare", "check", "rank", "reproduce", "calibrate"];
 
 const missingFrom = async (name: string, words: string): Promise<string[]> => {

@@ -36,8 +36,8 @@ test.each([
   [{ protocol: {} }, "protocol"],
   [{ history: "yes" }, "history"],
   [{ signal: true }, "signal"],
-  [{ protocol: "rfat" }, '"rfat"'],
-  [{ protocol: "raft", nodes: 5 }, "--nodes"],
+  [{ protocol: "rfat" }, "raft?"],
+  [{ protocol: "raft", nodes: 5 }, "--replicas"],
   [{ protocol: "raft", clients: true }, "--clients"],
 ])("%j is a UsageError", async (options, subject) => {
   const refused = run(options);

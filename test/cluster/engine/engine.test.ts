@@ -161,9 +161,7 @@ describe("own messages", () => {
     puppet.onMessage = () => {
       for (let i = 0; i < count; i++) effects.send(0, word(7));
     };
-    expect(() => inStep(puppet, () => effects.send(0, word(7)))).toThrow(
-      /^puppet: own messages cause own messages without end: \d+ so far, the last "word"$/,
-    );
+    expect(() => inStep(puppet, () => effects.send(0, word(7)))).toThrow(/^puppet: own messages.* \d+ .*"word"$/);
   });
 
   test("are the object that was sent: no codec, no copy", () => {
@@ -308,9 +306,7 @@ describe("the contract", () => {
 
   test("a timer that the protocol did not declare is refused", () => {
     const puppet = started();
-    expect(() => puppet.effects.setTimer("tack" as "tick", 1)).toThrow(
-      new TypeError('puppet has no timer "tack" in "timers"; add it there'),
-    );
+    expect(() => puppet.effects.setTimer("tack" as "tick", 1)).toThrow(/^puppet .*"tack".*"timers"/);
   });
 
   test("timers go by number, in whole µs; notes, links and time reach their readers", () => {

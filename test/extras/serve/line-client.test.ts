@@ -59,12 +59,13 @@ test.each([
 });
 
 test.each([
-  ["constructor", /^no command constructor; allowed: PUT KEY VALUE, GET KEY, /],
-  ["PUT k two words", /allowed: PUT KEY VALUE, without spaces/],
-  ["SCAN a", /allowed: SCAN FIRST LAST/],
-  [`GET ${"é".repeat(513)}`, /^a key of 1026 bytes; allowed: at most 1024$/],
-  [`PUT k ${"v".repeat(2 ** 19 + 1)}`, /^a value of 524289 bytes/],
+  ["constructor", /constructor.*PUT KEY VALUE, GET KEY/],
+  ["PUT k two words", /PUT KEY VALUE.*spaces/],
+  ["SCAN a", /SCAN FIRST LAST/],
+  [`GET ${"é".repeat(513)}`, /key.* 1026 .* 1024$/],
+  [`PUT k ${"v".repeat(2 ** 19 + 1)}`, /value.* 524289 /],
   ["G\0E\0T\0", /UTF-8/],
-])("bad line %# is refused", (line, message) => {
-  expect(() => parseLine(line)).toThrow(message);
+])("bad line %# is refused", (line, facts) => {
+  expect(() => parseLine(line)).toThrow(facts);
+  expect(() => parseLine(line)).toThrowErrorMatchingSnapshot();
 });

@@ -15,7 +15,6 @@ import type { Durability } from "../../../src/hosts/runtime/node/settings.ts";
 import { settingsWith } from "./fixtures/settings.ts";
 import { runUntilServed } from "../../support/windows.ts";
 import { until } from "../../support/cluster.ts";
-import { expectTexts } from "../../support/texts.ts";
 import { raftAndEPaxos, sampled, wide } from "../../support/wide.ts";
 
 const protocolFile = (name: string): string =>
@@ -150,9 +149,9 @@ describe("a machine that loses its power", () => {
 
   test("has lost it with wal, and the verdict says so", async () => {
     const { violations } = await runWith("raft", "wal", withoutPower(0, 1, 2), true);
-    expect(violations).toMatchObject([{ check: "durable" }]);
-    // The example in parentheses differs between runs, and so does the check that notices the loss first.
-    expectTexts([violations[0]!.detail.replace(/ \(.*/s, "").replace("requests", "writes")], /--durability wal/);
+    expect(violations).toEqual([
+      { check: "durable", detail: expect.stringMatching(/^acknowledged .*--durability wal .*power cut/) },
+    ]);
   });
 });
 

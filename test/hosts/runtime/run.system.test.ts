@@ -131,8 +131,7 @@ describe("a run in worker threads", () => {
 
   test("checks: two that lead in one ballot are seen", async () => {
     const { violations } = await runInThreads(settingsWith(prepared, "usurp"));
-    expect(violations).toMatchObject([{ check: "leaders" }]);
-    expectTexts([violations[0]!.detail], /ballot 1.*replica 1.*replica 0/);
+    expect(violations).toEqual([{ check: "leaders", detail: expect.stringMatching(/ballot 1.*replica 1.*replica 0/) }]);
   });
 
   test("can be cut short, and gives what it has", async () => {

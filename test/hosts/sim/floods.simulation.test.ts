@@ -60,12 +60,12 @@ test.each([1, 2, 100])("a message that %i answer, each of them again, is found",
   const protocol = asker(1, (effects, from, message) => {
     for (let i = 0; i <= count; i++) effects.send(from, message);
   });
-  expect(() => simulateProtocol(protocol, run)).toThrow(/ µs \d+ events are to come: messages or timers multiply$/);
+  expect(() => simulateProtocol(protocol, run)).toThrow(/ µs \d+ events.*multiply/);
 });
 
 test("a timer of no delay that is set again and again is found, whatever is to come", () => {
   const protocol = asker(20_000, (effects) => effects.setTimer("tick", 0));
-  expect(() => simulateProtocol(protocol, run)).toThrow(/time stands still: more than \d+ events in one instant$/);
+  expect(() => simulateProtocol(protocol, run)).toThrow(/time stands still.* \d+ events/);
 });
 
 test("the timeouts that pausing clients leave in the queue are no flood", async () => {

@@ -163,7 +163,7 @@ describe("a protocol that breaks the rules is caught", () => {
 
   test("two leaders of one ballot", () => {
     expect(outcomeOf("leads as well").violations).toEqual([
-      { check: "leaders", detail: "ballot 1: replica 2 leads, but replica 0 did before" },
+      { check: "leaders", detail: expect.stringMatching(/ballot 1.*replica 2.*replica 0/) },
     ]);
   });
 

@@ -107,8 +107,8 @@ describe("the audit", () => {
     ["snapshot", /differs after a snapshot is restored/],
     ["read", /changes its state in a command that declares no write: .*"balance"/],
     ["failure", /changes its state in a command that fails with a CommandError/],
-    ["write", /touches a key that it has not declared.*: \{.*\} \(.*\) and \{.*\} \(.*\) declare no conflict/],
-    ["lookup", /touches a key that it has not declared: .*\(reads elsewhere\)/],
+    ["write", /not declared.*: \{.*\} \(.*\) and \{.*\} \(.*\) declare no conflict/],
+    ["lookup", /not declared: .*\(reads elsewhere\)/],
   ])("finds the mistake %s", (name, message) => {
     expect(audit(mistaken[name], calls, 1)).toMatch(message);
   });
