@@ -24,7 +24,7 @@ test("every output names the missing slow path, moving clients and the site that
   ].map((whole) => whole.replaceAll(/<\/?span[^>]*>/g, "").replaceAll("\n  ", " "))) {
     expect(text).toMatch(/with 3 replicas .* sweep --plan conflict-rate/);
     expect(text).toContain("clients move");
-    expect(text).toMatch(/held.*pooled.* missed at JP/);
+    expect(text).toMatch(/held for all sites pooled, but was missed at JP/);
   }
 });
 

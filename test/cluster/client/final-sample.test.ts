@@ -56,7 +56,7 @@ test.each([
   ["the same on one key", { conflict: 1 }, (_, now) => now < short.duration],
   ["the same on a busy key", { conflict: 1, clientsPerSite: 30 }, (_, now) => now < short.duration],
   ["early writes of rare keys", { ...loadOf(zipf, { reads: "0" }), clientsPerSite: 10 }, (_, now) => now < second / 10],
-  ["records that the load only reads", loadOf(ycsb, { mix: "c", fields: "1" }), () => true],
+  ["records that the load only reads", loadOf(ycsb, { mix: "c" }), () => true],
   ["appends alone", { mixed: { keys: "20", reads: "0", txns: "0" } }, (type) => type === "append"],
 ])("the sample finds damage to %s", simulation, async (_, run, isDamaged) => {
   expect((await sampleOf(damaging(isDamaged), run)).violations).toMatchObject([{ check: "linearizable" }]);
