@@ -178,7 +178,7 @@ test("the plan failover gives all protocols the same time to detect a failure", 
   }
 });
 
-// The winners of these plans once depended on the length of the run. sweep/winners looks for other causes, and is wide.
+// Otherwise the length of the run decides who wins. sweep/winners looks for other causes, and is wide.
 test(
   "the faults of failover are equally long, and those of slow-replica begin with the warm-up",
   simulation,

@@ -108,7 +108,7 @@ describe.each(accidentKinds)("%s", (kind) => {
     expect(sweepSummary(result)).toMatch(new RegExp(`protocol-1 +${name} +${hasNumbers ? "777,777" : "–"}`));
   });
 
-  test("figures mark or omit a series whose only run had the accident", () => {
+  test("a series' label names the accident of its only run, if that has numbers", () => {
     const figures = JSON.stringify(figuresOf(sourceOf(resultOf(live(0), live(1, had(kind))))));
     expect([figures.includes(`Protocol A (${name})`), figures.includes(`Protocol B (${name})`)]).toEqual([
       false,
