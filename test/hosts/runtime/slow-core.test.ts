@@ -68,3 +68,16 @@ test("a new speed ends a long turn", () => {
   core.setSpeed({ share: 0.5, each: 0 }, thread.inputs);
   expect(core.finish(Infinity)).toBe(true);
 });
+
+test("a turn goes on while the other nodes freeze and thaw", () => {
+  const { core, thread, work, turn } = coreOf({ share: 0.1 });
+  const began = thread.now;
+  work({ cpu: 5000 });
+  expect(core.finish(Infinity)).toBe(false);
+  thread.now += 4000;
+  thread.idle += 4000;
+  core.resume();
+  while (!core.finish(Infinity));
+  turn({ cpu: 1000 });
+  expect(thread.now - began).toBe(60_000);
+});

@@ -66,12 +66,15 @@ export class RunClock {
     const leftUntil = (due: Micros): Micros => Math.max(0, began + Math.min(due, length) - this.now);
     for (let due = sliceLength; ; due += sliceLength) {
       if ((await this.#waiter.until(isOver, leftUntil(due))) || due >= length) return;
-      await this.nextSlice(phase, meter, leftUntil(due + sliceLength));
+      await this.nextSlice(phase, meter, () => leftUntil(due + sliceLength));
     }
   }
 
-  /** In a paired run, freezes the cluster until it gets a slice for this phase. */
-  async nextSlice(phase: Phase, meter?: ThreadMeter, length = sliceLength): Promise<void> {
+  /**
+   * In a paired run, freezes the cluster until it gets a slice for this phase. That slice's `length` is known only once all nodes
+   * have frozen. If it were too long, slowed nodes would sleep through the next freeze, while the others stand still.
+   */
+  async nextSlice(phase: Phase, meter?: ThreadMeter, length = () => sliceLength): Promise<void> {
     if (this.#slices === undefined) return;
     this.#cluster.tellAll!({ type: "freeze" });
     await this.#untilFrozen(this.#frozen);
@@ -86,7 +89,7 @@ export class RunClock {
     if (usage !== undefined) this.openWindow(usage);
     this.#frozen.clear();
     this.#skipped += machineTime() - this.#frozenAt;
-    this.#cluster.tellAll!({ type: "thaw", skipped: this.#skipped, length });
+    this.#cluster.tellAll!({ type: "thaw", skipped: this.#skipped, length: length() });
   }
 
   openWindow(before?: WindowUsage): void {

@@ -70,6 +70,14 @@ export class SlowCore {
     this.#inputs = inputs;
   }
 
+  /**
+   * Goes on with a turn that a freeze has interrupted. The cluster's clock runs until its last node has frozen, and again before
+   * each node has thawed. The thread was idle in those times, but the slower core was at work.
+   */
+  resume(): void {
+    this.#idle = this.#real.idle();
+  }
+
   /** Sleeps, and returns whether the turn has finished. The coordinator is expected to freeze the node at `sliceEnd`. */
   finish(sliceEnd: Micros): boolean {
     const real = this.#real;

@@ -356,8 +356,9 @@ export class ProcessRuntime implements NodeRuntime, EndpointListener {
     this.#clock.skipped = skipped;
     this.now = this.#clock.now;
     this.#sliceEnd = this.now + length;
-    if (this.#unfinished === null) this.#takeWaiting();
-    else this.#unfinished = setImmediate(this.#finishTurn);
+    if (this.#unfinished === null) return this.#takeWaiting();
+    this.#core!.resume();
+    this.#unfinished = setImmediate(this.#finishTurn);
   }
 
   #takeWaiting(): void {
