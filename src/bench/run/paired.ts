@@ -35,6 +35,10 @@ export const runAllPaired = async (
         if (kept.includes(job))
           progress(job, `${members.length} clusters: ${doing} (${number + 1} of ${groups.length})`, share);
       };
+      const later = groups.slice(number + 1).flatMap((next) => next.flatMap(jobsIn));
+      const rehearsals = warm.rehearsalsFor(members, later);
+      onProgress(kept[0]!, "start", 0);
+      const rehearsed = rehearsals.length === 0 ? [] : await runGroup(rehearsals, scratch, () => {}, signal, warm);
       const finished = await runGroup(members, scratch, onProgress, signal, warm);
       const runs = [...finished];
       for (const comparison of group) {
@@ -49,8 +53,8 @@ export const runAllPaired = async (
           if (run.result.violations.length > 0) refuted.add(run.result.protocol);
         }
       }
-      // A reference has no place among the results, so it ends the experiment if it alone has found a violation.
-      for (const { job, result } of finished.filter((run) => run !== null)) {
+      // References and rehearsals have no place among the results, so they end the experiment if they alone found a violation.
+      for (const { job, result } of [...finished, ...rehearsed].filter((run) => run !== null)) {
         const [violation] = refuted.has(result.protocol) ? [] : result.violations;
         if (violation !== undefined) throw new RunFailure(job.plan, job.run, `${violation.check}: ${violation.detail}`);
       }

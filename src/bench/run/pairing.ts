@@ -56,19 +56,23 @@ export const pairedGroups = (jobs: readonly Job[], limit = memoryLimit()): Compa
   });
 
 /**
- * Collects the comparisons that can use the same processes. The highest load comes first, so that their code is compiled and
- * their memory has grown during the one long warm-up.
+ * Collects the comparisons that can use the same processes. The first has the one long warm-up. It has the largest values, so
+ * that the memory has grown by then. Its load is a middle one, because V8 compiles only what it has called often, and under the
+ * highest load the batches are too few for that.
  */
 const curvesOf = (comparisons: readonly Comparison[]): Comparison[][] => {
   const keyOf = (one: Comparison) => (clusterKeyOf(one.baseline) === null ? one : jobsIn(one).map(clusterKeyOf).join());
   return [...Map.groupBy(comparisons, keyOf).values()].map((curve) => {
-    const highest = curve.toSorted((a, b) => loadOf(b) - loadOf(a))[0]!;
-    return [highest, ...curve.filter((one) => one !== highest)];
+    const largest = Math.max(...curve.map(valueBytesOf));
+    const rising = curve.filter((one) => valueBytesOf(one) === largest).sort((a, b) => loadOf(a) - loadOf(b));
+    const first = rising[Math.floor((rising.length - 1) / 2)]!;
+    return [first, ...curve.filter((one) => one !== first)];
   });
 };
 
-const loadOf = ({ baseline: { plan } }: Comparison): number =>
-  (plan.openLoop?.rate ?? plan.clientsPerSite) * (Number(plan.workload.options["valueBytes"]) || 1);
+const loadOf = ({ baseline: { plan } }: Comparison): number => plan.openLoop?.rate ?? plan.clientsPerSite;
+
+const valueBytesOf = ({ baseline: { plan } }: Comparison): number => Number(plan.workload.options["valueBytes"]) || 0;
 
 /** If a point has more protocols than fit, the first one runs beside each part of them. */
 const comparisonsOf = (point: readonly Job[], limit: number): Comparison[] => {

@@ -2,12 +2,13 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { afterAll, expect, it, onTestFinished } from "vitest";
+import { afterAll, expect, it, onTestFinished, vi } from "vitest";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import { runsOf } from "../../../src/bench/plan/planned.ts";
 import { jobsOf, runExperiment } from "../../../src/bench/run/experiment.ts";
 import { hostOf } from "../../../src/bench/run/host.ts";
 import { phase } from "../../../src/hosts/runtime/node/phase.ts";
+import { KeptNodes } from "../../../src/hosts/runtime/processes/kept-nodes.ts";
 import { flagsOf } from "../../support/flags.ts";
 import { waitFor } from "../../support/late-windows.ts";
 import { runCommand } from "../../support/terminal.ts";
@@ -83,7 +84,8 @@ it("runs in kept processes are checked one by one, and a failure ends the proces
     const create = (...args) => {
       if (!process.argv.includes("--node-of-run")) return raft.create(...args);
       appendFileSync(${JSON.stringify(log)}, process.pid + " ");
-      if (++runs === 3) process.exit(7);
+      // The first run is a rehearsal.
+      if (++runs === 4) process.exit(7);
       return raft.create(...args);
     };
     export default { ...raft, name: "tiring", create };`,
@@ -93,6 +95,8 @@ it("runs in kept processes are checked one by one, and a failure ends the proces
   const jobs = [1, 2, 3].map((clientsPerSite) => jobsOf({ ...plan, clientsPerSite, warmup: 100_000 })[0]);
   waitFor({ replies: 20 });
   onTestFinished(() => waitFor({}));
+  const areWarm = vi.spyOn(KeptNodes.prototype, "areWarm", "get");
+  onTestFinished(() => areWarm.mockRestore());
   const results = [];
   const hooks = { finished: (_, result) => void results.push(result) };
   await expect(runExperiment(jobs, join(folder, "kept"), hooks, new AbortController().signal)).rejects.toThrow(
@@ -100,6 +104,8 @@ it("runs in kept processes are checked one by one, and a failure ends the proces
   );
   const sound = { checks: { ledger: true, linearizable: true, converged: true } };
   expect(results).toMatchObject([sound, sound]);
+  // The run after the rehearsal needs the whole warm-up.
+  expect(areWarm.mock.results.map(({ value }) => value)).toEqual([false, false, true, true]);
   const pids = new Set(readFileSync(log, "utf8").trim().split(" "));
   expect(pids.size).toBe(plan.replicas);
   for (const pid of pids) expect(() => process.kill(Number(pid), 0)).toThrow("ESRCH");

@@ -61,6 +61,23 @@ describe("defaults", () => {
   });
 });
 
+/** Returns the groups that an experiment runs, each as its clients and its duration in ms. */
+const groupsRun = async (all, violationsOf = (_plan) => []) => {
+  const groups = [];
+  const runGroup = async (members, _scratch, _progress, _signal, warm) => {
+    await warm.keepFor(members);
+    groups.push(`${members[0].plan.clientsPerSite} for ${members[0].plan.duration / 1000}`);
+    return members.map((job) => ({ job, result: run(0, { violations: violationsOf(job.plan) }), outcome: {} }));
+  };
+  const kept = [];
+  const hooks = { finished: ({ index }) => void kept.push(index) };
+  await runAllPaired(all, "", hooks, () => {}, new AbortController().signal, runGroup);
+  expect(kept.sort((a, b) => a - b)).toEqual(all.map(({ index }) => index));
+  return groups;
+};
+
+const onlyInRehearsals = ({ warmup }) => (warmup === 0 ? [{ check: "ledger", detail: "they differ" }] : []);
+
 describe("groups", async () => {
   const sweep = await sweepOf(paired, "conflict=0,0.5,1");
   const jobs = sweepJobs(sweep);
@@ -94,7 +111,7 @@ describe("groups", async () => {
   };
 
   it.each([1, 2 ** 31, 2 ** 40])(
-    "within %i bytes start processes only for the highest load of a curve",
+    "within %i bytes start processes only for the middle load of a curve, with its largest values",
     async (limit) => {
       const all = await overTcp({}, "clients=1,9,3", "valueBytes=1,2", "conflict=0,1");
       const groups = pairedGroups(all, limit);
@@ -109,7 +126,7 @@ describe("groups", async () => {
             varied,
           },
         ] of members.entries()) {
-          const user = [protocol.name, repeat, varied.conflict, [9, 2]];
+          const user = [protocol.name, repeat, varied.conflict, [3, 2]];
           if (!users.has(kept[i])) users.set(kept[i], user.with(3, [varied.clients, varied.valueBytes]));
           expect(users.get(kept[i])).toEqual(user);
         }
@@ -117,6 +134,20 @@ describe("groups", async () => {
       expect(groups.flat().flatMap((each) => (each.isReference ? each.others : jobsIn(each)))).toHaveLength(all.length);
     },
   );
+
+  const ofTwo = { protocol: ["a=raft,b=raft"], duration: "1s" };
+
+  it("rehearse once in each start of processes that later loads will use", async () => {
+    const start = ["1 for 20", "1 for 1000", "9 for 1000"];
+    expect(await groupsRun(await overTcp(ofTwo, "clients=1,9"))).toEqual([...start, ...start]);
+    expect(await groupsRun(await overTcp(ofTwo, "clients=9"))).toEqual(["9 for 1000", "9 for 1000"]);
+  });
+
+  it("end the experiment if only a rehearsal has found a violation", async () => {
+    await expect(groupsRun(await overTcp(ofTwo, "clients=1,9"), onlyInRehearsals)).rejects.toThrow(
+      "ledger: they differ",
+    );
+  });
 
   it.each([{ warmup: "1s" }, { durability: "wal" }, { transport: "inproc" }])(
     "keep no processes with %j",
@@ -239,7 +270,10 @@ it.each([2, 0.3])("the compiler is idle 600 ms after it has finished, if the run
 
 it("sees that one cluster is being compiled beside eight that are warm", () => {
   const total = { background: 1, all: 1 };
-  const meter = new ThreadMeter(() => ({ ...total }));
+  const meter = new ThreadMeter(
+    () => ({ ...total }),
+    () => ({ background: 0, all: 0 }),
+  );
   const isCompiled = watchCompiler(0, meter.read)!;
   const verdicts = Array.from({ length: 40 }, (_, slice) => {
     total.all += 200_000;
@@ -250,4 +284,18 @@ it("sees that one cluster is being compiled beside eight that are warm", () => {
     return isCompiled((slice + 1) * 100_000);
   });
   expect(verdicts.indexOf(true)).toBeGreaterThanOrEqual(20);
+});
+
+it("counts what a cluster's own processes compile while it is frozen", () => {
+  const [shared, own] = [0, 0].map(() => ({ background: 0, all: 0 }));
+  const meter = new ThreadMeter(
+    () => ({ ...shared }),
+    () => ({ ...own }),
+  );
+  const resume = meter.pause();
+  Object.assign(shared, { background: 5, all: 50 });
+  Object.assign(own, { background: 7, all: 7 });
+  resume();
+  shared.all += 1;
+  expect(meter.read()).toEqual({ background: 7, all: 8 });
 });

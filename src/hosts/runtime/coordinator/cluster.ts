@@ -23,6 +23,8 @@ export interface Cluster {
   readonly completed: number;
   /** A cluster may end the warm-up or the measured window early, by setting this and calling `changed`. */
   readonly isDone?: boolean;
+  /** The processes of its nodes, if other clusters may have processes at the same time. */
+  readonly pids?: readonly number[];
   /** A running cluster measures its round trips before the load starts, and tells the loads where they are. */
   survey?(): Promise<Survey | undefined>;
   enter(phase: Phase): void;

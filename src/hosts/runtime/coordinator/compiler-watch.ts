@@ -7,7 +7,7 @@ import { millisecond, second, type Micros } from "../../../sdk/core/ids.ts";
 import { linux } from "./machine.ts";
 
 const interval = 200 * millisecond;
-/** In warm processes, V8 only replaces the code that depended on the earlier nodes, and it begins with that at once. */
+/** In warm processes, V8 compiles only the functions that the new load calls more often, and it begins with that at once. */
 const intervalsOf = (isWarm: boolean): number => (isWarm ? 1 : 3);
 /** The same threads also collect garbage, so they are never quite idle. */
 const [maxShare, negligibleCores] = [0.15, 0.03];
@@ -27,7 +27,7 @@ export interface ThreadTimes {
   readonly all: Micros;
 }
 
-const threadsOf = (pid: string): string[] => {
+const threadsOf = (pid: string | number): string[] => {
   try {
     return readdirSync(`/proc/${pid}/task`).map((thread) => `/proc/${pid}/task/${thread}`);
   } catch {
@@ -35,10 +35,9 @@ const threadsOf = (pid: string): string[] => {
   }
 };
 
-/** Covers the present threads of this process and its children. `background` is 0 except on Linux with a Node that names its threads. */
-const threadReader = (): (() => ThreadTimes) => {
-  const children = linux("/proc/thread-self/children").match(/\d+/g) ?? [];
-  const threads = ["self", ...children].flatMap(threadsOf);
+/** Covers the present threads of these processes. `background` is 0 except on Linux with a Node that names its threads. */
+const threadReader = (pids: readonly (string | number)[]): (() => ThreadTimes) => {
+  const threads = pids.flatMap(threadsOf);
   const ofV8 = new Set(threads.filter((thread) => linux(`${thread}/comm`).includes("V8Worker")));
   return () => {
     let [background, all] = [0, 0];
@@ -56,21 +55,34 @@ const minus = (a: ThreadTimes, b: ThreadTimes): ThreadTimes => ({
   all: a.all - b.all,
 });
 
-/** Leaves out the slices of other clusters. Otherwise those that are warm would hide the compilation of one that is not. */
+const plus = (a: ThreadTimes, b: ThreadTimes): ThreadTimes => ({
+  background: a.background + b.background,
+  all: a.all + b.all,
+});
+
+/** Meters one cluster. If it counted others, those that are warm would hide the compilation of one that is not. */
 export class ThreadMeter {
-  readonly #total: () => ThreadTimes;
+  readonly #shared: () => ThreadTimes;
+  readonly #own: () => ThreadTimes;
   #others: ThreadTimes = { background: 0, all: 0 };
 
-  constructor(total = threadReader()) {
-    this.#total = total;
+  /** All clusters use the `shared` threads in turn. The `own` ones always count, because V8 goes on compiling in a frozen process. */
+  constructor(shared: () => ThreadTimes, own: () => ThreadTimes) {
+    this.#shared = shared;
+    this.#own = own;
   }
 
-  readonly read = (): ThreadTimes => minus(this.#total(), this.#others);
+  /** Without `pids`, all children of this process belong to the cluster. */
+  static of(pids: readonly (string | number)[] = linux("/proc/thread-self/children").match(/\d+/g) ?? []): ThreadMeter {
+    return new ThreadMeter(threadReader(["self"]), threadReader(pids));
+  }
 
-  /** Stops counting until the returned function is called. */
+  readonly read = (): ThreadTimes => plus(minus(this.#shared(), this.#others), this.#own());
+
+  /** Stops counting the shared threads until the returned function is called. */
   pause(): () => void {
-    const own = this.read();
-    return () => void (this.#others = minus(this.#total(), own));
+    const before = this.#shared();
+    return () => void (this.#others = plus(this.#others, minus(this.#shared(), before)));
   }
 }
 

@@ -215,7 +215,7 @@ class Coordinator implements ClusterListener {
     const { loads, warmup, untilSteady, afterSteady = 0, shared, replicaCpu = 1, isWarm = false } = this.#settings;
     const lastPart = Math.min(warmup, afterSteady + (replicaCpu < 1 ? slowWarmup(isWarm) : 0));
     const began = this.#clock.now;
-    const meter = untilSteady && shared === null ? new ThreadMeter() : undefined;
+    const meter = untilSteady && shared === null ? ThreadMeter.of(this.#cluster.pids) : undefined;
     const isCompiled = meter === undefined ? null : watchCompiler(began, meter.read, isWarm);
     const isLevel = (): boolean => this.#transients.length === loads;
     let hasCompiled = false;

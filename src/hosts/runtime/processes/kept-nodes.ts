@@ -9,9 +9,10 @@ export class KeptNodes {
   readonly #children = new Map<number, Child>();
   /** These are the present run's listeners. */
   readonly #ended = new Map<number, Ended>();
+  #hasCompiled = false;
 
   get areWarm(): boolean {
-    return this.#children.size > 0 && this.#children.values().every(({ hasEnded }) => !hasEnded);
+    return this.#hasCompiled && this.#children.values().every(({ hasEnded }) => !hasEnded);
   }
 
   /** See `startNode`. The launch must be a direct one. */
@@ -24,8 +25,9 @@ export class KeptNodes {
     return child;
   }
 
-  /** Ends the run's nodes, and leaves their processes idle. */
-  release(): void {
+  /** Ends the run's nodes, and leaves their processes idle. `hasCompiled` says whether its warm-up waited for the compiler. */
+  release(hasCompiled: boolean): void {
+    this.#hasCompiled = hasCompiled;
     this.#ended.clear();
     for (const child of this.#children.values()) {
       child.process.removeAllListeners("error");

@@ -22,6 +22,7 @@ const startLimitEach = 3000;
 export class ProcessCluster extends RemoteCluster implements Machines {
   readonly #replicas: number;
   readonly #tuning: boolean;
+  readonly #waitsForCompiler: boolean;
   readonly #supervisor: Supervisor;
   /** If this is set, the processes outlive a run that has finished. */
   readonly #kept: KeptNodes | undefined;
@@ -46,6 +47,7 @@ export class ProcessCluster extends RemoteCluster implements Machines {
     super(settings, config, listener, startLimit + launches.length * startLimitEach);
     this.#replicas = config.replicas.length;
     this.#tuning = settings.tuning !== false;
+    this.#waitsForCompiler = settings.untilSteady !== false;
     this.#kept = kept;
     this.#disks = disksOf(settings, config);
     const mayBetray = hasTraitors(settings.faults?.steps);
@@ -57,10 +59,14 @@ export class ProcessCluster extends RemoteCluster implements Machines {
     return [...this.#supervisor.children.values()].filter((child) => !child.hasEnded).length;
   }
 
+  get pids(): number[] {
+    return [...this.#supervisor.children.values()].flatMap(({ process: { pid } }) => pid ?? []);
+  }
+
   override async terminate(): Promise<void> {
     this.#ending = true;
     await super.terminate();
-    if (this.#kept !== undefined && this.running === 0) this.#kept.release();
+    if (this.#kept !== undefined && this.running === 0) this.#kept.release(this.#waitsForCompiler);
     else await this.#supervisor.end();
   }
 
