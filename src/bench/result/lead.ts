@@ -54,8 +54,10 @@ export interface Sample {
 
 /** Reports treat a smaller relative difference as a tie, and only repeats can show one. */
 export const notable = 0.05;
-/** Single live runs show no smaller difference, even if distances decide their results. Lockstep needs at least as much. */
+/** This is the smallest difference that single live runs between near sites show, and also clients in lockstep. */
 export const shownByOne = 0.2;
+/** The machine adds a few varying ms. From this latency on they matter less, so a smaller margin is enough; see docs/accuracy.md. */
+export const betweenRegions = { latencyMs: 50, margin: 0.1 };
 /** Slowed replicas model machines of their own only within this error; see docs/accuracy.md. */
 export const slowCoreError = 0.12;
 
@@ -131,6 +133,17 @@ export function leadOf(
 const isWithin = (interval: Ratio | null, margin: number): boolean =>
   interval !== null && interval.low >= 1 - margin && interval.high <= 1 + margin;
 
+/** Returns the smallest difference that a few runs can show if the machine or the seed may have moved their values. */
+function inexactMargin(samples: readonly Sample[]): number {
+  const { latencyMs, margin } = betweenRegions;
+  const areFar = samples.every(
+    ({ measure, values, runs }) =>
+      runs.every((run) => !run.simulated && run.latencyMs.response.mean >= latencyMs) &&
+      (measure.unit !== "ms" || Math.min(...values) >= latencyMs),
+  );
+  return areFar ? margin : shownByOne;
+}
+
 /** Few repeats have a wide interval or none. But on a quiet machine, the requests of each run can show a difference. */
 function areApart(low: Sample, high: Sample): boolean {
   if ([low, high].some(({ isNoisy, measure }) => isNoisy || measure.lacksSampling)) return false;
@@ -138,7 +151,7 @@ function areApart(low: Sample, high: Sample): boolean {
   // On a hot key, clients without pauses settle into a cycle that the seed chooses, and that decides the tail.
   const cycles = runs.some((run) => !run.openLoop && !run.options["think"] && run.paths && run.paths.fastRate < 0.1);
   const isExact = runs.every(({ simulated }) => simulated) && !(cycles && low.measure.name.includes("p99"));
-  const isFar = median(low.values) <= (1 - (isExact ? notable : shownByOne)) * median(high.values);
+  const isFar = median(low.values) <= (1 - (isExact ? notable : inexactMargin([low, high]))) * median(high.values);
   return isFar && low.reach.high < high.reach.low && Math.max(...low.values) < Math.min(...high.values);
 }
 
@@ -174,15 +187,13 @@ export const farMs = 5;
 
 const machineLimits: readonly Limit["by"][] = ["replica", "generator", "disk", "unknown"];
 
+/** Returns whether all sites of a run waited for distant ones, and nothing on the machine was its limit. */
+export const waitsForDistances = ({ sites, limit }: RunResult): boolean =>
+  sites.every(({ floorMs }) => (floorMs ?? 0) > farMs) && !(limit && machineLimits.includes(limit.by));
+
 /** Returns whether round trips decided a value of a live run, so that the machine's changing speed hardly affects it. */
 function distancesDecide(measure: Metric, run: RunResult): boolean {
-  const { sites, limit } = run;
   // Local reads, for example, wait for no round trip.
   const isLocal = measure.unit === "ms" && (measure.of(run) ?? 0) <= farMs;
-  return (
-    !isLocal &&
-    sites.every(({ floorMs }) => (floorMs ?? 0) > farMs) &&
-    !(limit && machineLimits.includes(limit.by)) &&
-    !hadNoise(run)
-  );
+  return !isLocal && waitsForDistances(run) && !hadNoise(run);
 }

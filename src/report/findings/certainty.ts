@@ -1,6 +1,6 @@
 /** The note below a section's title that explains which statistics its findings use, and what counts as a tie. */
 import { mayBeInLockstep } from "../../bench/result/caveats.ts";
-import { hadSlowCores, notable, shownByOne, slowCoreError } from "../../bench/result/lead.ts";
+import { betweenRegions, hadSlowCores, notable, shownByOne, slowCoreError } from "../../bench/result/lead.ts";
 import { negligible } from "../../bench/result/metric.ts";
 import type { PairedRun } from "../../bench/result/paired-ratio.ts";
 import { percent } from "../../bench/result/percent.ts";
@@ -35,8 +35,10 @@ export function certainty(setting: Setting, key: string | null): string {
 function singleRule({ runs }: Setting, all: readonly Contender[]): string {
   if (all.some(({ isNoisy }) => isNoisy))
     return `single live runs are ranked only where distances decide the result. To compare protocols, run with ${remedy(runs)}`;
-  const least = runs.every(({ simulated }) => simulated) ? notable : shownByOne;
-  return `a difference below ${percent(least)} of the larger value is a tie`;
+  if (runs.every(({ simulated }) => simulated))
+    return `a difference below ${percent(notable)} of the larger value is a tie`;
+  const { margin, latencyMs } = betweenRegions;
+  return `a lead must be ${percent(margin)} of the larger value, or ${percent(shownByOne)} where latency is below ${latencyMs} ms`;
 }
 
 function repeatedRule({ runs }: Setting): string {
