@@ -7,6 +7,7 @@ import { builtInPlugin, listPlugins, loadProtocol, loadWorkload } from "../hosts
 import { didYouMean } from "../sdk/text/did-you-mean.ts";
 import { withoutNotices } from "../sdk/text/notices.ts";
 import { quoted } from "../sdk/text/shell.ts";
+import { watchFlags, withoutFlags } from "./arguments.ts";
 import { valuesOfFlag } from "./built-in-names.ts";
 
 type Flags = Readonly<Record<string, { readonly type: string; readonly helpValue?: unknown }>>;
@@ -77,12 +78,9 @@ export async function withSweepHint(refusal: string, given: SweepFlags, argv: re
   // "0,1" may also be a decimal comma, so the advice on punctuation stays for it.
   const isNumber = listsIn(given).some(({ text }) => /^\d+,\d+$/.test(text));
   const problem = isNumber ? refusal : refusal.replace(/ \(one value, [^)]*\)/, "");
-  const words = argv.filter((word, at) => !onlyOfRun.test(word) && !takesValue.test(argv[at - 1] ?? ""));
+  const words = withoutFlags(argv, ["cpu-prof", ...watchFlags]);
   return `${problem}; for several values, use paxbench sweep ${words.map(quoted).join(" ")}`;
 }
-
-const onlyOfRun = /^--(?:watch|cpu-prof|listen|tls-cert|tls-key|tokens)(?:=|$)/;
-const takesValue = /^--(?:cpu-prof|listen|tls-cert|tls-key|tokens)$/;
 
 const flagWithValues = (values: readonly string[], flags: Flags): string | undefined =>
   Object.keys(flags).find((flag) =>

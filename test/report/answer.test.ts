@@ -93,7 +93,7 @@ describe("the question", () => {
       "mean latency",
     ]),
   ])("of %s follows from the experiment", (_, runs, noun) =>
-    expectTexts([answerOf(resultOf(...runs)).question], new RegExp(noun)),
+    expectTexts([answerOf(resultOf(...runs)).question], new RegExp(noun, "i")),
   );
 
   test.each(["commitsPerSec", "constructor"])("follows from it too if the runs lack the measure %s", (measure) =>

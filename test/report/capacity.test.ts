@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { isDoubt } from "../../src/report/findings/alerts.ts";
 import { answersOf } from "../../src/report/terminal/answer.ts";
 import { simulation } from "../support/kinds.ts";
 import { ordersIn, resultOf, sectionsOf, sourceOf } from "./fixture.ts";
@@ -47,7 +48,7 @@ test("the report names the winner of each load", simulation, () => {
 test("curves that no replica has limited show no capacity", () => {
   const result = sweepLimited("generator");
   const [{ alerts, capacities }] = answersOf(result);
-  expect([alerts, capacities]).toEqual([
+  expect([alerts.filter(isDoubt), capacities]).toEqual([
     [{ kind: "warning", text: expect.stringMatching(/generator.*clients=8/) }],
     undefined,
   ]);

@@ -4,7 +4,7 @@ import { pairedOf } from "../../src/bench/result/paired.ts";
 import type { RunResult } from "../../src/bench/result/result.ts";
 import { toSvg } from "../../src/report/figures/draw.ts";
 import { whyNoRatio } from "../../src/report/findings/paired.ts";
-import { doubtFor, doubtText } from "../../src/report/findings/reasons.ts";
+import { doubtFor } from "../../src/report/findings/reasons.ts";
 import { throughputMeasure } from "../../src/report/series/measures.ts";
 import { withLabels, withOnly } from "../../src/report/series/selection.ts";
 import type { Source } from "../../src/report/series/source.ts";
@@ -207,10 +207,12 @@ describe("unpaired live runs", () => {
     ["that a CPU limits despite distances", { sites, latencyMs, limit: { by: "replica", detail: "" } }, "--repeat 5"],
   ])("single runs %s name no winner", (_, changes, flag) => {
     const runs = [localRun(0, 1, changes), localRun(1, 3, changes)];
-    const doubt = doubtText(doubtFor("singleRun", runs));
-    expect([verdicts(folder(runs)), doubt]).toEqual([[{ doubt: "singleRun" }], expect.stringContaining(flag)]);
-    for (const said of [undefined, answerOfRun(answersOf(resultOf(...runs)))])
-      expect(summary(runs, said).split(doubt)).toHaveLength(2);
+    expect(verdicts(folder(runs))).toEqual([{ doubt: "singleRun" }]);
+    const answers = answersOf(resultOf(...runs));
+    expect(answers[0]!.alerts).toContainEqual({ kind: "remedy", text: expect.stringContaining(flag) });
+    expect(summary(runs).split(flag)).toHaveLength(2);
+    // The command's last line has the flags.
+    expect(summary(runs, answerOfRun(answers))).not.toContain(flag);
     expect(summary(runs.slice(1))).not.toContain(doubtFor("singleRun", runs).verdict);
   });
 

@@ -85,7 +85,7 @@ export const withFittingDefaults = (flags: RunFlags, given: ReadonlySet<string>,
 };
 
 export type NeededFlags = Partial<
-  Record<"transport" | "durability" | "replicas" | "spares" | "partitions" | "duration", string>
+  Record<"transport" | "durability" | "replicas" | "spares" | "partitions" | "duration" | "replica-cpu", string>
 >;
 
 /** A refusal that other flags would lift. */

@@ -4,7 +4,7 @@ import { physicalCores, usableCores } from "../../hosts/runtime/coordinator/mach
 import { UsageError } from "../../sdk/core/errors.ts";
 import { parseNumber, punctuationHint, spelled } from "../../sdk/core/spelling.ts";
 import { notice } from "../../sdk/text/notices.ts";
-import type { RunFlags } from "./flags.ts";
+import { NeedsFlags, type RunFlags } from "./flags.ts";
 import type { Transport } from "./planned.ts";
 import type { SubjectUse } from "./subject.ts";
 
@@ -48,9 +48,11 @@ export const replicaCpuOf = (
   // The load needs at least as much as one replica.
   const most = roundedDown(threads / (nodes + 1), 10_000);
   if (share > most)
-    throw new UsageError(
+    throw new NeedsFlags(
       `${flag}: ${nodes} × ${share} cores and the load do not fit into this machine's ${threads}; allowed: ${most < smallestShare ? "fewer replicas" : `auto, or at most ${most}`}`,
-    ).about("replica-cpu");
+      { "replica-cpu": "auto" },
+      flag,
+    );
   if (share > cores / (nodes + 1))
     notice(
       `${flag}: ${nodes} × ${share} cores and the load exceed this machine's ${cores}, so busy replicas share a core's hardware threads and slow each other down`,

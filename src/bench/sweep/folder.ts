@@ -16,6 +16,7 @@ import type { Outcome } from "../run/outcome.ts";
 import { ResultFolder, type KeptRun, type Manifest } from "../run/result-folder.ts";
 import type { RunResult } from "../result/result.ts";
 import { usableCores } from "../../hosts/runtime/coordinator/machine.ts";
+import { onOneLine } from "../../sdk/core/spelling.ts";
 import { readText } from "../../sdk/text/file.ts";
 import { nextLoads } from "./search.ts";
 import { sweepJobs, sweepOf, type SweepJob, type SweepPlan, type SweepPoint } from "./plan.ts";
@@ -62,6 +63,11 @@ export class SweepFolder {
     return kept.size + missing.length + Math.round((2 * later.length) / plan.axes[0]!.texts.length);
   }
 
+  /** The arguments after `paxbench` of the command that began the sweep, if they are known. */
+  get words(): string[] | undefined {
+    return wordsIn(this.results.path);
+  }
+
   /**
    * `out` must be absent, empty, or the folder of the same sweep, which then resumes. `words` are the arguments after
    * `paxbench`. May throw a `UsageError`.
@@ -75,9 +81,10 @@ export class SweepFolder {
     if (out !== undefined && existsSync(join(resolve(cwd, out), sweepFile))) {
       const folder = resolve(cwd, out);
       if (sweepAskedFor(planIn(folder)) === sweepAskedFor(plan)) return SweepFolder.resume(folder);
-      const cause = wasBegunBy(words, folder)
-        ? ", because the plan, a file or a default has changed since this command began it"
-        : "";
+      const cause =
+        wordsIn(folder)?.join(" ") === words.join(" ")
+          ? ", because the plan, a file or a default has changed since this command began it"
+          : "";
       throw new UsageError(
         `--out ${out}: the folder has another sweep${cause}; allowed: an absent or empty folder, or paxbench sweep --resume ${out}, which continues that sweep as it began`,
       );
@@ -148,12 +155,12 @@ export class SweepFolder {
   }
 }
 
-const wasBegunBy = (words: readonly string[], folder: string): boolean => {
+const wordsIn = (folder: string): string[] | undefined => {
   try {
     const { command } = JSON.parse(readText(join(folder, "manifest.json"), inputLimits.result)) as Manifest;
-    return command.join(" ") === words.join(" ");
+    return command.map(onOneLine);
   } catch {
-    return false; // A sweep can resume without its manifest.
+    return undefined; // A sweep can resume without its manifest.
   }
 };
 

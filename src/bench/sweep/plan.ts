@@ -138,6 +138,8 @@ const sweepWith = async (given: SweepFlags, loaded: PlanFile | null, cwd: string
   refuseTooMany(axes, withFittingDefaults(all.flags, explicit));
   const fixed = new Set([...explicit, ...axes.map(({ key }) => key).filter((key) => !shadowed.includes(key))]);
   const typedKeys = [...given.typed, ...typedAxes.map(({ key }) => key), ...options];
+  // A plan's share of a core was chosen without knowing this machine, so it yields to one that fits.
+  if (!given.typed.has("replica-cpu") && !axes.some(({ key }) => key === "replica-cpu")) fixed.delete("replica-cpu");
   const points = await withNeededFlags(withProtocols(all), fixed, async (needed) => {
     const ofPoints = pointsOf(needed, axes, shadowed).map((point) => point.flags);
     const flags = withFittingDefaults(needed, explicit, ofPoints);

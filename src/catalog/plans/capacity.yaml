@@ -8,7 +8,8 @@ run:
   protocol: [multipaxos, raft, omnipaxos, epaxos, epaxos-whole=epaxos]
   transport: tcp
   replicas: 5
-  replica-cpu: auto
+  # With a larger share, the load generator would saturate before any replica does.
+  replica-cpu: 0.2
   paired: true
   repeat: 3
   duration: 2500ms

@@ -2,7 +2,7 @@ name: client-scaling
 question: Who has the lowest tail latency between regions as clients are added?
 measure: response.p99
 versus: [epaxos, multipaxos]
-summary: "p99 latency and throughput as more clients contend for one key, on five sites, simulated; see also client-saturation"
+summary: "p99 latency and throughput as more clients contend for one key, on five sites, simulated; see also client-scaling-live"
 run:
   protocol: [all, swiftpaxos]
   transport: sim

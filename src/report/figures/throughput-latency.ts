@@ -58,7 +58,11 @@ export function throughputLatency(axis: string, whole: Setting, medium: Medium):
   if (steps.length < 2) return null;
   const legend = lineLegend(series, medium);
   const [width, height] = medium.paper ? [medium.width, 115] : [widthAmong(2, medium), 210];
-  const across = rangeOver(points.map(({ quantile, throughput, to }) => [quantile, throughput, to]));
+  // A logarithmic axis would shrink the differences at saturation, which this figure is about.
+  const across = rangeOver(
+    points.map(({ quantile, throughput, to }) => [quantile, throughput, to]),
+    Infinity,
+  );
   const latencies = points.map(({ quantile, latency, low, high }) => [quantile, latency, low, high] as const);
   const up = rangeOver(latencies, wideLatencies);
   const rows = nested(points, ({ quantile, series: line, throughput, latency }) => ({

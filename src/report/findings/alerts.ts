@@ -1,8 +1,9 @@
 /** Collects the warnings and notes that accompany an answer, such as outages and noisy measurements. */
-import { type Caveat, caveatsIn, isShapedBySplits, splitNote } from "../../bench/result/caveats.ts";
+import { type Caveat, isShapedBySplits, splitNote } from "../../bench/result/caveats.ts";
+import { sharedCoresNote, slowCoresNote } from "../../bench/result/cores.ts";
 import { fastPathNotes, isTooSmallForSlowPath } from "../../bench/result/fast-path.ts";
 import { type Outage, outageIn } from "../../bench/result/outage.ts";
-import { namedSeries } from "../series/notes.ts";
+import { mainCaveats, namedSeries } from "../series/notes.ts";
 import type { Setting } from "../series/setting.ts";
 import { duration } from "../text.ts";
 import { affected, type Point, seriesAt, where, withPanels } from "./points.ts";
@@ -11,12 +12,21 @@ import type { Sentence } from "./sentences.ts";
 import { capitalized, list, phrase } from "./words.ts";
 
 export interface Alert {
-  readonly kind: Caveat["kind"] | "outage" | "measure" | "capacity" | "split" | "fastPath" | "borrowedCosts";
+  readonly kind:
+    | Caveat["kind"]
+    | "outage"
+    | "measure"
+    | "capacity"
+    | "split"
+    | "fastPath"
+    | "borrowedCosts"
+    | "cores"
+    | "remedy";
   readonly text: string;
 }
 
 /** These explain the result, and are no reason to doubt it. */
-const plainKinds: readonly Alert["kind"][] = ["fastPath", "split", "borrowedCosts", "unbounded"];
+const plainKinds: readonly Alert["kind"][] = ["fastPath", "split", "borrowedCosts", "unbounded", "cores", "remedy"];
 
 export const isDoubt = ({ kind }: Alert): boolean => !plainKinds.includes(kind);
 
@@ -24,7 +34,7 @@ export const isDoubt = ({ kind }: Alert): boolean => !plainKinds.includes(kind);
 export function doubtsAbout(setting: Setting, key: string | null, showsRate: boolean, isCapacity: boolean): Alert[] {
   const [series, { runs }] = [namedSeries(setting), setting];
   const plan = key === "partitions" ? "partition-scaling" : "client-saturation";
-  const caveats = caveatsIn(series).flatMap(({ kind, text }) => {
+  const caveats = mainCaveats(series).flatMap(({ kind, text }) => {
     // Accidents stand among the notices.
     if (kind === "accident") return [];
     return { kind, text: kind === "unbounded" ? `${text}; sweep --plan ${plan} has them` : text };
@@ -33,8 +43,13 @@ export function doubtsAbout(setting: Setting, key: string | null, showsRate: boo
   const isBorrowed = runs.some(({ costs, limit }) => costs?.borrowed && (showsRate || limit?.by === "replica"));
   const borrowed = "the CPU costs are those of another implementation; sweep --plan capacity compares ours live";
   const alwaysFast = fastPathNotes(series, (run) => isTooSmallForSlowPath(run) && !run.alwaysFast!.unless.options);
+  const isCompared = key !== null || series.length > 1;
+  const cores = isCompared
+    ? [...(showsRate || key === "rate" ? sharedCoresNote(runs) : []), ...slowCoresNote(runs)]
+    : [];
   return [
     ...[
+      ...cores.map((text) => ({ kind: "cores", text }) as const),
       ...splits.map((text) => ({ kind: "split", text }) as const),
       ...caveats,
       ...(isBorrowed ? [{ kind: "borrowedCosts", text: borrowed } as const] : []),

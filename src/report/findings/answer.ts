@@ -12,9 +12,10 @@ import { type Capacities, capacityAnswer } from "./capacity.ts";
 import { type Metric, metricFor, metricIn, throughput } from "./metrics.ts";
 import { pairOrder, type Sides } from "./pair.ts";
 import { byPanel, byValue, type Point, pointsOf, runsAt, seriesAt, withoutBaselines } from "./points.ts";
-import { questionFor } from "./question.ts";
-import { contenders, hasStopped, type Standing, standings } from "./rank.ts";
-import { aboutPair, aboutPoint, type Sentence } from "./sentences.ts";
+import { questionFor, titleFor } from "./question.ts";
+import { contenders, hasSingleLiveRuns, hasStopped, type Standing, standings } from "./rank.ts";
+import { rankingOf } from "./reasons.ts";
+import { aboutPair, aboutPoint, aboutSingleRuns, type Sentence } from "./sentences.ts";
 
 /** One table of an answer, and what is said about it. */
 export interface Part {
@@ -23,7 +24,10 @@ export interface Part {
 }
 
 export interface Answer {
+  /** This is a plain title if the runs cannot be ranked. */
   readonly question: string;
+  /** This is true if the runs are single live ones, which another command would rank. */
+  readonly isUnranked: boolean;
   /** The main conditions that all runs share. */
   readonly conditions: readonly string[];
   /** The one statistic of the sentences, the table and the first figure. */
@@ -54,28 +58,39 @@ export function answerTo(asked: Asked, setting: Setting, key: string | null): An
   const isAlone =
     key !== null && setting.series.length === 1 && all.some(({ panel, x }) => panel || typeof x === "string");
   const points = isAlone ? bySetting(all) : withTolerances(all);
-  const isMap = byPanel(points).length > maxPanels;
+  const ranked = standings(metric.measure, points);
+  const isUnranked = ranked.some(hasSingleLiveRuns) && ranked.every(({ doubt }) => doubt !== null);
+  const isMap = !isUnranked && byPanel(points).length > maxPanels;
   const capacity = asked.latencyBoundMs && key === "clients" ? capacityAnswer(setting, asked.latencyBoundMs) : null;
   const isAboutRates = metric.measure.unit.endsWith("/s");
   // Clients in a closed loop are added to raise the throughput, so the answer shows it too.
   const addsRate = key === "clients" && !isAboutRates && !isMap && setting.runs.every(({ openLoop }) => !openLoop);
+  const sentencesAbout = (panel: readonly Point[]): Sentence[] => {
+    if (!ranked.every((one) => hasSingleLiveRuns(one) && one.doubt!.reason === "singleRun"))
+      return sentencesOn(metric, panel, points, asked.versus);
+    return panel.includes(points.at(-1)!) ? aboutSingleRuns(metric, ranked.at(-1)!) : [];
+  };
   const partsOf = (): Part[] => {
-    if (isMap) return [{ table: mapTable(metric, standings(metric.measure, points)), sentences: [] }];
+    if (isMap) return [{ table: mapTable(metric, ranked), sentences: [] }];
     if (isSingle) return [{ table: null, sentences: metric.best === "shortest" ? sentencesOn(metric, points) : [] }];
     return byPanel(points).flatMap((own) => [
       ...(addsRate ? [{ table: tableOf(throughput, own, points), sentences: [] }] : []),
-      { table: tableOf(metric, own, points), sentences: sentencesOn(metric, own, points, asked.versus) },
+      { table: tableOf(metric, own, points), sentences: sentencesAbout(own) },
     ]);
   };
   const replaced = `The plan asks for ${asked.measure}, which these runs did not measure.`;
   return {
-    question: (!isReplaced && asked.question) || questionFor(metric, all),
+    question: isUnranked ? titleFor(metric, all) : (!isReplaced && asked.question) || questionFor(metric, all),
+    isUnranked,
     conditions: briefPhrases(setting.runs),
     metric,
     alerts: [
       ...outages(withTolerances(all)),
       ...(capacity?.alerts ?? []),
       ...(isReplaced ? [{ kind: "measure", text: replaced } as const] : []),
+      ...(isUnranked
+        ? [{ kind: "remedy", text: `To rank these runs, repeat them with ${rankingOf(setting.runs).flags}.` } as const]
+        : []),
       ...doubtsAbout(setting, key, isAboutRates || addsRate, capacity !== null),
     ],
     headline: isSingle ? headlineOf(all[0]!) : [],

@@ -5,12 +5,26 @@ import { valueNamed } from "../series/spoken.ts";
 import { titleOf } from "../series/sweep-points.ts";
 import type { Metric } from "./metrics.ts";
 import { type Point, runsAt, seriesAt } from "./points.ts";
+import { capitalized, list } from "./words.ts";
+
+const nounOf = ({ measure, noun }: Metric): string => (measure === siteMeanMeasure ? "mean latency" : noun);
+
+/** More names would make a title too long. */
+const mostNamed = 4;
+
+/** Says what a table shows, for runs that cannot answer a question. */
+export function titleFor(metric: Metric, points: readonly Point[]): string {
+  const [names, key] = [seriesAt(points).map(([name]) => name), points[0]!.key];
+  const what = nounOf(metric);
+  const whose = names.length > mostNamed ? `${names.length} protocols` : list(names);
+  return `${capitalized(what)} of ${whose}${key === null ? "" : `, by ${titleOf(key)}`}`;
+}
 
 /** Returns the question of an experiment without a plan. A single run has only a title. */
-export function questionFor({ measure, noun, best }: Metric, points: readonly Point[]): string {
+export function questionFor(metric: Metric, points: readonly Point[]): string {
   const [names, key] = [seriesAt(points).map(([name]) => name), points[0]?.key ?? null];
-  const what = measure === siteMeanMeasure ? "mean latency" : noun;
-  if (names.length > 1) return `Who has the ${best} ${what}${key === null ? "" : `, by ${titleOf(key)}`}?`;
+  const what = nounOf(metric);
+  if (names.length > 1) return `Who has the ${metric.best} ${what}${key === null ? "" : `, by ${titleOf(key)}`}?`;
   if (key !== null) return `How does the ${what} of ${names[0]} depend on the ${titleOf(key)}?`;
   const [{ conflictRate, workload }] = runsAt(points) as [RunResult];
   const rate = conflictRate?.nominal;

@@ -9,7 +9,23 @@ export interface Doubt {
   readonly remedy: string;
 }
 
-const repeatFlag = "--repeat 5";
+/** Runs that cannot take turns need this many repeats. */
+const unpairedRepeats = 5;
+
+const repeatFlag = `--repeat ${unpairedRepeats}`;
+
+/**
+ * Returns a quick way to rank single live runs. Each start needs a whole warm-up, so three starts of a second take about as long
+ * as one run of the default length. An open loop may send too few requests in that time.
+ */
+export function rankingOf(runs: readonly RunResult[], mayShorten = true) {
+  const isPaired = canTakeTurns(runs);
+  const repeats = isPaired ? 3 : unpairedRepeats;
+  const isShortened =
+    mayShorten && isPaired && runs.every(({ openLoop, durationMs }) => !openLoop && durationMs > 1000);
+  const flags = `${isPaired ? "--paired " : ""}--repeat ${repeats}${isShortened ? " --duration 1s" : ""}`;
+  return { flags, isPaired, repeats, durationMs: isShortened ? 1000 : null };
+}
 
 export function doubtFor(reason: Doubt["reason"], runs: readonly RunResult[]): Doubt {
   const texts: Record<Doubt["reason"], [string, string]> = {
@@ -50,12 +66,12 @@ export function doubtFor(reason: Doubt["reason"], runs: readonly RunResult[]): D
 
 export const doubtText = (doubt: Doubt): string => `${doubt.verdict}; ${doubt.remedy}`;
 
-/** Returns the flag that makes these runs comparable. Only different protocols can take turns. */
-export function remedy(runs: readonly RunResult[]): string {
-  return runs.every(couldBePaired) && runs.some(({ protocol }) => protocol !== runs[0]!.protocol)
-    ? "--paired"
-    : repeatFlag;
-}
+/** Returns the flag that makes these runs comparable. */
+export const remedy = (runs: readonly RunResult[]): string => (canTakeTurns(runs) ? "--paired" : repeatFlag);
+
+/** Only different protocols can take turns. */
+const canTakeTurns = (runs: readonly RunResult[]): boolean =>
+  runs.every(couldBePaired) && runs.some(({ protocol }) => protocol !== runs[0]!.protocol);
 
 /** Simulations and running clusters have no `machine`. */
 function couldBePaired({ pairing, external, scenario, machine, sites }: RunResult): boolean {

@@ -27,6 +27,12 @@ export function aboutPoint(metric: Metric, standing: Standing): Sentence[] {
   return [{ text: `${capitalized(parts.filter(Boolean).join(", "))}.`, exact, standing }];
 }
 
+/** Says why no point is ranked. `last` is the last of them. */
+export function aboutSingleRuns({ measure }: Metric, last: Standing): Sentence[] {
+  const text = "Single live runs are not ranked, because the machine's speed drifts between them.";
+  return [{ text, exact: located(last.point, exactly(measure, last.all)), standing: last }];
+}
+
 function claimAt({ measure, noun, best: superlative }: Metric, standing: Standing): string {
   const { all, best, behind, doubt } = standing;
   const top = `the ${superlative} ${noun}`;

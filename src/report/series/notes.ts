@@ -1,5 +1,7 @@
 /** The notes below a figure or table about unequal conditions and warnings. */
 import {
+  type Caveat,
+  caveatsIn,
   caveatsOf,
   execNotes,
   generatorsNote,
@@ -10,6 +12,7 @@ import {
   routingNotes,
 } from "../../bench/result/caveats.ts";
 import { detectionNote } from "../../bench/result/failure-detection.ts";
+import { withoutLoneNoise } from "../../bench/result/lone-noise.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import { traitorNotes } from "../../bench/result/traitors.ts";
 import { namer, type Setting } from "./setting.ts";
@@ -50,6 +53,10 @@ export const unequalTerms = (series: readonly NamedRuns[]): string[] =>
 export function messageNotes(series: readonly NamedRuns[]): string[] {
   return [quorumNote, multicastNote, routingNotes, execNotes].flatMap((notesOf) => notesOf(series));
 }
+
+/** Returns the caveats that stand beside an answer or above a figure. Tables and descriptions have all of them. */
+export const mainCaveats = (series: readonly NamedRuns[]): Caveat[] =>
+  caveatsIn(series.map(({ name, runs }) => ({ name, runs: withoutLoneNoise(runs) })));
 
 export function warningNotes(series: readonly NamedRuns[], omissions: readonly string[] = []): string[] {
   return [...omissions, ...caveatsOf(series)].map((caveat) => `Warning: ${caveat}`);

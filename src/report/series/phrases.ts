@@ -2,6 +2,7 @@
 import { ageOf, ageText } from "../../bench/result/topology-age.ts";
 import { type ConditionName, conditionNames, reportOrder, commonWarmupMs } from "../../bench/result/conditions.ts";
 import { measuredConflictOf } from "../../bench/result/metric.ts";
+import { hadSlowCores } from "../../bench/result/lead.ts";
 import { leaderTitle } from "../../bench/result/leaders.ts";
 import { partitionTerms } from "../../bench/result/partitions.ts";
 import { percent } from "../../bench/result/percent.ts";
@@ -151,8 +152,12 @@ function network(runs: Runs, simulator: string): string[] {
   return [either(runs, (run) => nameOf(run) + (run.topology === null ? "" : ` on ${datedTopology(run)}`))];
 }
 
-const hostOf = ({ simulated, transport }: RunResult): string =>
-  simulated ? "simulated" : transport === "tcp" ? "measured over TCP" : "measured in threads";
+function hostOf(run: RunResult): string {
+  if (run.simulated) return "simulated";
+  // A figure's line may have no room for the share, but must not pass its throughput off as that of real machines.
+  if (hadSlowCores(run)) return "slowed replicas over TCP";
+  return run.transport === "tcp" ? "measured over TCP" : "measured in threads";
+}
 
 /** This looks the age up, because older results lack it. */
 const ageIn = ({ topology, distances }: RunResult) => (distances === undefined ? ageOf(topology!) : undefined);

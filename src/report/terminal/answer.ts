@@ -39,20 +39,20 @@ const alertsIn = (answers: readonly Answer[], applies: (kind: Alert["kind"]) => 
       .map((alert) => prose(isDoubt(alert) ? `! ${alert.text}` : alert.text, width)),
   );
 
-/** `run` has its own table and warnings, so it needs only the sentences and two kinds of alert. */
+/** `run` has its own table and warnings, so it needs only the sentences and a few kinds of alert. */
 export const answerOfRun = (answers: readonly Answer[]): Said => {
   const sentences = answers.flatMap(sentencesIn);
   return {
     lines: [
-      ...alertsIn(answers, (kind) => kind === "outage" || kind === "borrowedCosts", terminalWidth()),
+      ...alertsIn(answers, (kind) => ["outage", "borrowedCosts", "cores"].includes(kind), terminalWidth()),
       ...sentences.map(({ text }) => wrapped(text, terminalWidth())),
     ],
     reasons: sentences.flatMap(({ standing }) => standing?.doubt?.reason ?? []),
   };
 };
 
-/** Both forms print the warnings of the runs themselves, which have the remedies. */
-const amongWarnings: readonly Alert["kind"][] = ["warning", "fault", "detour"];
+/** Both forms print the warnings of the runs themselves, which have the remedies. The command that would rank runs comes last. */
+const saidElsewhere: readonly Alert["kind"][] = ["warning", "fault", "detour", "remedy"];
 
 /** Returns the end of a sweep's output. The `full` form has printed a header and the warnings before it. */
 export function answerScreen(result: ResultFile, form: Form = "brief"): string {
@@ -68,7 +68,7 @@ export function answerScreen(result: ResultFile, form: Form = "brief"): string {
     ...answer.parts.flatMap(partOf),
   ]);
   const doubts = [
-    ...alertsIn(answers, (kind) => kind !== "outage" && !amongWarnings.includes(kind), width),
+    ...alertsIn(answers, (kind) => kind !== "outage" && !saidElsewhere.includes(kind), width),
     ...(form === "brief" ? [...briefWarnings(runs, width), ...termsOf(runs).map((text) => prose(text, width))] : []),
     ...[...missedThresholds(runs), ...withoutFaults(runs)].map(({ tone, text }) =>
       tone === "bad" ? red(prose(text, width)) : prose(text, width),

@@ -1,14 +1,20 @@
 /** Formats each warning as one line with its remedy. `--verbose` and the report have its figures and its rule. */
 import { faultNotes, scopeOf } from "../../bench/result/caveats.ts";
+import { withoutLoneNoise } from "../../bench/result/lone-noise.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import { textOf } from "../../bench/result/warning-rules.ts";
 import { ruleNamed } from "../../bench/result/warnings.ts";
 import { distinct } from "../list.ts";
 import { namedByProtocol } from "../series/notes.ts";
 import { readFallbacks } from "./read-paths.ts";
-import { prose, terminalWidth } from "./terminal.ts";
+import { type Form, prose, terminalWidth } from "./terminal.ts";
 
-export const briefWarnings = (runs: readonly RunResult[], width = terminalWidth()): string[] => {
+/** Returns the runs with the warnings that this form prints. */
+export const warnedIn = (form: Form, runs: readonly RunResult[]): readonly RunResult[] =>
+  form === "verbose" ? runs : withoutLoneNoise(runs);
+
+export const briefWarnings = (given: readonly RunResult[], width = terminalWidth()): string[] => {
+  const runs = warnedIn("brief", given);
   const all = runs.flatMap((run) =>
     run.warnings.flatMap(({ rule }) => textOf(ruleNamed(rule).advice, run) ?? []).map((text) => ({ run, text })),
   );

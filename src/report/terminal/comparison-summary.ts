@@ -11,6 +11,7 @@ import {
   type MetricComparison,
   type PointComparison,
 } from "../../bench/result/comparison.ts";
+import { sharedCoresNote } from "../../bench/result/cores.ts";
 import { fastPathNotes } from "../../bench/result/fast-path.ts";
 import { isPooled, siteMeans } from "../../bench/result/metric.ts";
 import type { RunResult } from "../../bench/result/result.ts";
@@ -79,6 +80,7 @@ const pointText = (comparison: PointComparison, sides: Sides): string => {
     ...(isLimited
       ? [`${limitTitle}: ${sides.map(({ name, runs }) => `${limitCell(runs)} in ${name}`).join("; ")}`]
       : []),
+    ...sharedCoresNote(sides.flatMap(({ runs }) => runs)),
     ...[...caveatsOf(sides), ...lockstepNote(sides), ...fastPathNotes(sides)].map((line) => `! ${line}`),
   ];
   return [

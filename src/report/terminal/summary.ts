@@ -14,7 +14,7 @@ import { kindColumns, kindRows } from "../../bench/result/kinds.ts";
 import { leftOpen } from "../../bench/result/liveness.ts";
 import { hasFaults } from "../../bench/result/maintenance.ts";
 import { nodeNameIn, partitionCount } from "../../bench/result/partitions.ts";
-import { otherWarnings } from "./brief-warnings.ts";
+import { otherWarnings, warnedIn } from "./brief-warnings.ts";
 import { checks } from "./checks.ts";
 import { header as headerOf } from "./header.ts";
 import {
@@ -54,7 +54,7 @@ export interface Said {
 }
 
 /** The answer comes last, after every reason to doubt it. */
-export const summary = (runs: Runs, said?: Said): string =>
+export const summary = (runs: Runs, said?: Said, form: Form = "full"): string =>
   [
     headerOf(runs, mediansLine(byProtocol(runs))),
     ...thresholds(runs),
@@ -79,7 +79,7 @@ export const summary = (runs: Runs, said?: Said): string =>
     ...listing("catching up", runs, stepsIn(catchUpSteps, runs), 1),
     verdicts(runs),
     ...withoutFaults(runs).map(({ text }) => prose(text)),
-    ...warnings(runs),
+    ...warnings(warnedIn(form, runs)),
     ...violations(runs),
     ...paragraph(said?.lines ?? []),
   ].join("\n\n");

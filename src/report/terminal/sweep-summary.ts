@@ -7,7 +7,7 @@ import { comparedKeys, sweepCells } from "../series/sweep.ts";
 import { checksThat, checkTitle, isConclusive } from "../verdict.ts";
 import { answerScreen } from "./answer.ts";
 import { briefViolations } from "./brief-verdict.ts";
-import { otherWarnings } from "./brief-warnings.ts";
+import { otherWarnings, warnedIn } from "./brief-warnings.ts";
 import { reasons } from "./checks.ts";
 import { header as headerOf } from "./header.ts";
 import {
@@ -41,7 +41,7 @@ const transactionColumns = [
 export const sweepSummary = (result: ResultFile, form: Form = "full", notes: readonly string[] = []): string => {
   const { runs } = result;
   return [
-    ...(form === "brief" ? briefViolations(runs) : allTables(result)),
+    ...(form === "brief" ? briefViolations(runs) : allTables(result, form)),
     ...explanations(runs),
     ...predictionText(runs),
     ...paragraph(notes),
@@ -49,7 +49,7 @@ export const sweepSummary = (result: ResultFile, form: Form = "full", notes: rea
   ].join("\n\n");
 };
 
-const allTables = (result: ResultFile): string[] => {
+const allTables = (result: ResultFile, form: Form): string[] => {
   const cells = sweepCells(result);
   const keys = comparedKeys(result);
   const rows = cells.map(({ runs }) => runs);
@@ -85,7 +85,7 @@ const allTables = (result: ResultFile): string[] => {
     ...ratios(keys, points),
     ...whyUnranked(points),
     ...paragraph(reasons(result.runs)),
-    ...sweepWarnings(result.runs),
+    ...sweepWarnings(warnedIn(form, result.runs)),
     ...violations(result.runs),
   ];
 };

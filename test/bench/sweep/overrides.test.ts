@@ -1,14 +1,17 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { cpus, tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { runDefaults, type RunFlags } from "../../../src/bench/plan/flags.ts";
 import type { Plan } from "../../../src/bench/plan/planned.ts";
+import { automaticShare } from "../../../src/bench/plan/replica-cpu.ts";
 import { experimentKeys, textsIn } from "../../../src/bench/sweep/impossible.ts";
 import { loadPlan } from "../../../src/bench/sweep/plan-file.ts";
 import { planSweep } from "../../../src/bench/sweep/plan.ts";
 import { planPoints } from "../../../src/bench/sweep/refine.ts";
 import { builtInPlugin } from "../../../src/hosts/plugins/modules.ts";
+import { physicalCores } from "../../../src/hosts/runtime/coordinator/machine.ts";
+import { UsageError } from "../../../src/sdk/core/errors.ts";
 import { createRandom, shuffled } from "../../../src/sdk/core/random.ts";
 import { onNotice } from "../../../src/sdk/text/notices.ts";
 import { simulation } from "../../support/kinds.ts";
@@ -140,10 +143,21 @@ test("a notice says that an alias has lost the setting after which it may be nam
   expect(notices).toMatchSnapshot();
 });
 
+// 31 replicas with a core each do not fit into such a machine.
+test.runIf(cpus().length < 32)(
+  "a plan's share of a core yields to one that fits, and a typed one does not",
+  async () => {
+    const plan = saved({ "replica-cpu": 1, replicas: 31 });
+    expect((await swept(plan, {})).points[0]!.plan.replicaCpu).toBe(automaticShare(31, 1, physicalCores()));
+    await expect(swept(plan, { "replica-cpu": "1" })).rejects.toThrow(UsageError);
+  },
+);
+
 describe("flags drop what they make impossible", () => {
   test.each<[string, Partial<RunFlags>, string]>([
-    ["capacity", { costs: "measured" }, "transport=tcp replica-cpu=auto paired=true"],
-    ["capacity", { costs: "measured", transport: "sim" }, "replica-cpu=auto paired=true"],
+    ["capacity", { costs: "measured" }, "transport=tcp replica-cpu=0.2 paired=true"],
+    ["capacity", { costs: "measured", transport: "sim" }, "replica-cpu=0.2 paired=true"],
+    ["client-scaling-live", { transport: "inproc" }, "replica-cpu=0.2"],
     ["capacity", { repeat: "1" }, "paired=true"],
     ["capacity", { scenario: "leader-crash" }, "paired=true"],
     ["past-reads", { paired: true }, "transport=sim costs=even-serial"],

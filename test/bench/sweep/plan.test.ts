@@ -203,7 +203,8 @@ sampled(it, planNames(), (name) => !name.startsWith("ycsb") || name === "ycsb-re
   simulation,
   async (name) => {
     const { points } = await planned([], {}, name);
-    expect(points.length).toBeGreaterThanOrEqual(["failover", "slow-replica"].includes(name) ? 2 : 5);
+    const fewest = { failover: 2, "slow-replica": 2, "client-scaling-live": 4 }[name] ?? 5;
+    expect(points.length).toBeGreaterThanOrEqual(fewest);
     // Each has all protocols, unless it varies the kind of read, which not all have, or is about transactions and not protocols.
     const isExempt = points.every(({ plan }) => plan.typed["read-by"] !== undefined || plan.transactions !== undefined);
     expect(isExempt || points.every(({ plan }) => plan.protocols.length >= 4)).toBe(true);

@@ -27,7 +27,7 @@ const verdict = (...runs: RunResult[]): string[] =>
   briefVerdict(runs).map((line) => stripVTControlCharacters(line).replaceAll("\n ", ""));
 
 test("only a terminal without --verbose gets the brief form", () => {
-  expect([formOf(false), formOf(true)]).toEqual(["brief", "full"]);
+  expect([formOf(false), formOf(true)]).toEqual(["brief", "verbose"]);
   useStdout(false);
   expect(formOf(false)).toBe("full");
 });

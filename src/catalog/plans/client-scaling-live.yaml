@@ -1,0 +1,19 @@
+name: client-scaling-live
+question: Who has the highest throughput as clients are added?
+measure: throughput
+versus: [epaxos, multipaxos]
+summary: "latency over throughput of four protocols, from light load to saturation: live, as if each replica had its own machine"
+run:
+  protocol: main
+  transport: tcp
+  replicas: 5
+  # With a larger share, the load generator would saturate before any replica does.
+  replica-cpu: 0.2
+  paired: true
+  repeat: 3
+  duration: 1s
+  conflict: 0.02
+  # Like EPaxos, the leaders ask only a quorum.
+  set: { multipaxos.thrifty: true, raft.thrifty: true, omnipaxos.thrifty: true }
+vary:
+  clients: [1, 50, 500, 3000]
