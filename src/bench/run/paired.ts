@@ -12,7 +12,7 @@ import { inScratch } from "./live.ts";
 import type { Outcome } from "./outcome.ts";
 import { jobsIn, pairedGroups } from "./pairing.ts";
 import { resultOf } from "./result-of.ts";
-import { WarmClusters } from "./warm-clusters.ts";
+import { afterRehearsal, WarmClusters } from "./warm-clusters.ts";
 
 /** See `runExperiment`. */
 export const runAllPaired = async (
@@ -83,13 +83,14 @@ export const runTogether = async (
   const kept = await warm?.keepFor(jobs);
   const failure = new AbortController();
   const tasks = jobs.map((job, index) => async (slices: Slices): Promise<Finished | null> => {
-    const { plan, run } = job;
+    const actual = kept?.[index]?.areRehearsed === true ? afterRehearsal(job) : job;
+    const { plan, run } = actual;
     const signal = AbortSignal.any([interrupt, failure.signal]);
     if (signal.aborted) return null;
     const environment = environmentNow(plan.durability);
     try {
       const context = { scratch: join(scratch, String(index)), signal, progress: progress.bind(null, job), slices };
-      const outcome = await runOn(await hostOf(plan, run), job, { ...context, kept: kept?.[index] });
+      const outcome = await runOn(await hostOf(plan, run), actual, { ...context, kept: kept?.[index] });
       return { job, result: resultOf(plan, run, outcome, environment), outcome };
     } catch (error) {
       if (!(error instanceof Interrupted)) failure.abort(error);

@@ -23,6 +23,9 @@ const rehearsalOf = (job: Job): Rehearsal => ({
   inPlaceOf: job,
 });
 
+/** After a rehearsal, one warm-up compiles the code for all loads, which can take longer than the usual limit allows. */
+export const afterRehearsal = (job: Job): Job => ({ ...job, plan: { ...job.plan, warmup: 1.5 * job.plan.warmup } });
+
 /**
  * Runs with the same key differ only in their load: the clients, the rate, or the size of values. It is null if a run needs
  * new processes: a warm-up that the user has chosen must mean the same at every point, and a journal stays open until its

@@ -106,6 +106,7 @@ it("runs in kept processes are checked one by one, and a failure ends the proces
   expect(results).toMatchObject([sound, sound]);
   // The run after the rehearsal needs the whole warm-up.
   expect(areWarm.mock.results.map(({ value }) => value)).toEqual([false, false, true, true]);
+  expect(results.map(({ steady }) => steady.limitMs)).toEqual([150, 100]);
   const pids = new Set(readFileSync(log, "utf8").trim().split(" "));
   expect(pids.size).toBe(plan.replicas);
   for (const pid of pids) expect(() => process.kill(Number(pid), 0)).toThrow("ESRCH");

@@ -15,6 +15,11 @@ export class KeptNodes {
     return this.#hasCompiled && this.#children.values().every(({ hasEnded }) => !hasEnded);
   }
 
+  /** This is true if the processes have had only runs that did not wait for the compiler. */
+  get areRehearsed(): boolean {
+    return this.#children.size > 0 && !this.#hasCompiled;
+  }
+
   /** See `startNode`. The launch must be a direct one. */
   start(node: number, launch: Launch, ended: Ended, tuning: boolean): Child {
     this.#ended.set(node, ended);
