@@ -157,6 +157,17 @@ describe("single live runs", () => {
     expect(leadOf(a!, b!).kind).toBe(kind);
   });
 
+  test.each([
+    ["machine", 0.2, "ahead"],
+    ["stolen", 0.2, "ahead"],
+    ["machine", 1, "undecided"],
+    ["dispersion", 0.2, "undecided"],
+  ])("with the warning %s, and links that were %d ms late, are %s", (rule, mean, kind) => {
+    const noisy = { simulated: false, warnings: [{ rule, detail: "" }], linkLatenessMs: { mean } };
+    const [a, b] = [50, 70].map((baseMs) => sampleOf(siteMeanMeasure, [run(0, { ...noisy, baseMs })]));
+    expect(leadOf(a!, b!).kind).toBe(kind);
+  });
+
   test("are not those of the first start of a paired sweep", () =>
     expect(answerOf(scaling().filter(({ repeat }) => repeat === 0)).isUnranked).toBe(false));
 

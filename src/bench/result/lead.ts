@@ -195,5 +195,15 @@ export const waitsForDistances = ({ sites, limit }: RunResult): boolean =>
 function distancesDecide(measure: Metric, run: RunResult): boolean {
   // Local reads, for example, wait for no round trip.
   const isLocal = measure.unit === "ms" && (measure.of(run) ?? 0) <= farMs;
-  return !isLocal && waitsForDistances(run) && !hadNoise(run);
+  return !isLocal && waitsForDistances(run) && !noiseMatters(run);
+}
+
+/** The machine adds about this many times the mean lateness of the links to a request; see docs/accuracy.md. */
+const latenessesPerRequest = 10;
+
+/** Other programs can only delay a run, and the lateness of its links shows by how much they did. */
+function noiseMatters(run: RunResult): boolean {
+  const delay = latenessesPerRequest * (run.linkLatenessMs?.mean ?? Infinity);
+  if (delay > notable * run.latencyMs.response.mean) return hadNoise(run);
+  return hadNoise({ ...run, warnings: run.warnings.filter(({ rule }) => rule !== "machine" && rule !== "stolen") });
 }
