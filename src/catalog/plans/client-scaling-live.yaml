@@ -16,4 +16,4 @@ run:
   # Like EPaxos, the leaders ask only a quorum.
   set: { multipaxos.thrifty: true, raft.thrifty: true, omnipaxos.thrifty: true }
 vary:
-  clients: [1, 50, 500, 3000]
+  clients: [1, 50, 500, 2000]
