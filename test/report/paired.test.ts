@@ -229,7 +229,7 @@ describe("unpaired live runs", () => {
     const source = sourceOf({ ...pairedSweep(), runs });
     expect(ordersIn(answersOf(source.result)[0]!)).toEqual([]);
     expect(sectionsOf(source)[0]!.tables.find(({ name }) => name === "crossings-by-conflict").rows).toEqual([]);
-    expect(sweepSummary(source.result)).toContain("--paired");
+    expect(sweepSummary(source.result).split(/single runs/)).toHaveLength(2);
   });
 
   sampled(test, [2, 3, 4])(

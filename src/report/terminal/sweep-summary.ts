@@ -5,7 +5,7 @@ import { predictionText } from "../prediction/terminal.ts";
 import { operationMeasures, outageMeasureOf } from "../series/measures.ts";
 import { comparedKeys, sweepCells } from "../series/sweep.ts";
 import { checksThat, checkTitle, isConclusive } from "../verdict.ts";
-import { answerScreen } from "./answer.ts";
+import { answerScreen, answersOf } from "./answer.ts";
 import { briefViolations } from "./brief-verdict.ts";
 import { otherWarnings, warnedIn } from "./brief-warnings.ts";
 import { reasons } from "./checks.ts";
@@ -83,7 +83,7 @@ const allTables = (result: ResultFile, form: Form): string[] => {
     headerOf(result.runs, mediansLine(rows)),
     shown,
     ...ratios(keys, points),
-    ...whyUnranked(points),
+    ...whyUnranked(points, answersOf(result).some(({ isUnranked }) => isUnranked) ? ["singleRun"] : []),
     ...paragraph(reasons(result.runs)),
     ...sweepWarnings(warnedIn(form, result.runs)),
     ...violations(result.runs),
