@@ -49,13 +49,18 @@ const pointOf = ({ entries }: Named): Point => ({
 });
 
 /** Returns the kinds of claim that were checked, and those that are false. The sweep varies one key, and `batch`. */
-export function checkClaims({ parts, isMap }: Answer, result: ResultFile) {
+export function checkClaims({ parts, isMap, isUnranked }: Answer, result: ResultFile) {
   const [checked, wrong]: [string[], string[]] = [[], []];
   const claim: Claim = (kind, holds) => void (checked.push(kind), holds || wrong.push(kind));
   const { runs, sweep } = result;
   const [{ key, values }, { values: batches }] = sweep!.vary;
   const { size: series } = new Set(runs.map(({ title }) => title));
-  claim(isMap ? "map" : "tables", isMap === (series > 1 && batches.length > 3));
+  claim(isMap ? "map" : "tables", isMap === (series > 1 && batches.length > 3 && !isUnranked));
+  if (isUnranked)
+    claim(
+      "no winner",
+      runs.every(({ simulated, repeat }) => !simulated && repeat === 0),
+    );
   const said = parts.filter(({ sentences }) => sentences.length > 0);
   for (const [panel, part] of said.entries()) {
     claim("two sentences", part.sentences.length <= 2);

@@ -29,7 +29,7 @@ export function aboutPoint(metric: Metric, standing: Standing): Sentence[] {
 
 /** Says why no point is ranked. `last` is the last of them. */
 export function aboutSingleRuns({ measure }: Metric, last: Standing): Sentence[] {
-  const text = "These single runs are not ranked, because the machine's speed may have changed between them.";
+  const text = `The results are ${last.doubt!.verdict}, because the machine's speed may have changed between them.`;
   return [{ text, exact: located(last.point, exactly(measure, last.all)), standing: last }];
 }
 
