@@ -30,10 +30,10 @@ test("the report names the winner of each load", simulation, () => {
   const [{ answer, figures }] = sectionsOf(sourceOf(result, []));
   expect(ordersIn(answer)).toEqual(["A against B: ahead ahead", "A against B: ahead behind"]);
   expect(figures.slice(0, 5).map(({ name }) => name)).toEqual([
+    "latency-over-throughput-by-clients",
     "paired-throughput-by-clients",
     "throughput-by-clients",
     "mean-by-clients",
-    "latency-over-throughput-by-clients",
     "p99-by-clients",
   ]);
   expect(
