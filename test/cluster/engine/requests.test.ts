@@ -220,3 +220,12 @@ describe("retries", () => {
     expect(incarnations.flat().every((id) => id % 32 === 1 && Number.isSafeInteger(id))).toBe(true);
   });
 });
+
+test("installing a snapshot answers the waiting requests that it covers, and no others", () => {
+  const [origin, donor] = [started({ batch: 1 }), started({ self: 1 })];
+  origin.requests(0, put(1, 0, "a", 7), get(2, 0, "a"), get(3, 0, "a"));
+  origin.take();
+  for (const command of origin.commands.slice(0, 2)) inStep(donor, () => donor.effects.execute(command));
+  const lines = inStep(origin, () => origin.effects.install(donor.effects.snapshot()));
+  expect(lines.filter((line) => line.startsWith("respond"))).toEqual(["respond 1.0 ok", "respond 2.0 ok [7]"]);
+});

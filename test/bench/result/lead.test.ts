@@ -1,0 +1,32 @@
+import { expect, test } from "vitest";
+import { leadOf, sampleOf } from "../../../src/bench/result/lead.ts";
+import { throughputMeasure } from "../../../src/report/series/measures.ts";
+import { run } from "../../report/fixture.ts";
+
+const mirrored = { ahead: "behind", behind: "ahead" };
+
+test.each([
+  ["a tie", {}, ["level", "behind"]],
+  ["slowed cores", { replicaCpu: 0.5 }, ["level", "slowCores", "behind"]],
+  [
+    "calibrated costs",
+    { costs: { offBy: 0.15, micros: { inputs: 1 } }, limit: { by: "replica" } },
+    ["level", "costs", "behind"],
+  ],
+  ["clients in lockstep", { costs: { micros: {} }, work: { replicas: [{ cpu: 1 }] } }, ["level", "lockstep", "behind"]],
+])("swapping two series mirrors their lead across the margin of %s", (_, conditions, verdicts) => {
+  const templates = [0, 1].map((id) => run(id, conditions));
+  const sample = (id: number, throughputOpsPerSec: number) =>
+    sampleOf(
+      throughputMeasure,
+      [0, 1, 2].map((seed) => ({ ...templates[id], seed, throughputOpsPerSec })),
+    );
+  const seen = new Set();
+  for (let rate = 1000.5; rate < 1300; rate++) {
+    const [a, b] = [sample(0, 1000), sample(1, rate)];
+    const [forward, backward] = [leadOf(a, b), leadOf(b, a)].map(({ kind, reason }) => reason ?? kind);
+    expect(backward, `1000 against ${rate}`).toBe(mirrored[forward] ?? forward);
+    seen.add(forward);
+  }
+  expect([...seen]).toEqual(verdicts);
+});
