@@ -7,6 +7,9 @@ import type { MeasuredDistances } from "../result/prediction.ts";
 
 export const topologyFile = "topology.json";
 
+/** This survives the rounding of each direction to whole µs. */
+const tieBreakMs = 0.01;
+
 export class Surveyed {
   readonly distances: MeasuredDistances;
   /** The sites with a member, and those with clients. */
@@ -18,8 +21,9 @@ export class Surveyed {
   constructor(plan: Plan, survey: Survey) {
     const { rttMs, loads, members } = survey;
     const sites = [...plan.sites];
-    for (const [load, { site }] of loads?.entries() ?? []) {
-      let name = `load-${load}`;
+    for (const { load, site, nearest } of loads ?? []) {
+      const asksSeveral = loads!.some((other) => other.load === load && other.site !== site);
+      let name = asksSeveral ? `load-${load}-to-${nearest[0]}` : `load-${load}`;
       while (sites.includes(name)) name += "'";
       sites[site] ??= name;
     }
@@ -68,7 +72,7 @@ export class Surveyed {
   get file(): string {
     const { members, clients } = this;
     const sites = this.#used;
-    const rttMs = sites.map((a) => sites.map((b) => this.#between(a, b)));
+    const rttMs = sites.map((a) => sites.map((b) => this.#simulated(a, b)));
     const fields = {
       name: this.#plan.cluster!.config.name.slice(0, 100),
       source: "measured between the nodes of a cluster",
@@ -81,6 +85,16 @@ export class Surveyed {
 
   get #used(): string[] {
     return [...new Set([...this.members, ...this.clients])];
+  }
+
+  /** Simulated clients ask the nearest member, so no other may be as near to a generator's site as the one that it has asked. */
+  #simulated(a: string, b: string): number | null {
+    const { sites, rttMs } = this.distances;
+    const [to, from] = [sites.indexOf(a), sites.indexOf(b)].sort((x, y) => x - y) as [number, number];
+    const ms = this.#between(a, b);
+    const asked = this.#survey.loads?.find(({ site }) => site === from)?.nearest[0] ?? from;
+    if (ms === null || asked === from || asked === to || !this.#survey.members.includes(to)) return ms;
+    return Math.max(ms, Number((rttMs[from]![asked]! + tieBreakMs).toFixed(3)));
   }
 
   #between(a: string, b: string): number | null {

@@ -36,26 +36,20 @@ export class Arrivals {
   /** With several generators, this moves each client's fixed arrivals to its turn among the clients of all. */
   readonly #offsets: readonly number[] | null;
 
-  /** These `clients` get this `share` of the run's rate. They are every `generators`-th client, from `generator` on. */
+  /** These `clients` get this `share` of the run's rate. With several generators, `turns` has their places among all clients. */
   constructor(
     { rate, arrivals }: ArrivalSettings,
     share: number,
     clients: number,
     random: Random,
-    generator = 0,
-    generators = 1,
+    turns?: readonly number[],
   ) {
     this.#kind = arrivals;
     this.#clients = clients;
     this.#random = random;
     this.#gap = 1_000_000 / (rate * share);
     this.#offsets =
-      arrivals === "fixed" && generators > 1
-        ? Array.from(
-            { length: clients },
-            (_, own) => ((own * generators + generator + 1) * share - (own + 1)) * this.#gap,
-          )
-        : null;
+      arrivals === "fixed" && turns ? turns.map((turn, own) => ((turn + 1) * share - (own + 1)) * this.#gap) : null;
   }
 
   /** When the next request arrives. This is Infinity before `start` and after `stop`. */

@@ -4,7 +4,7 @@ import type { Micros } from "../../sdk/core/ids.ts";
 import { createRandom } from "../../sdk/core/random.ts";
 import type { OperationSource } from "../../sdk/core/workload.ts";
 import { Client, type ClientHost } from "./client.ts";
-import { type LoadHost, type LoadPlan, shareOf } from "./load-host.ts";
+import { globalIndexOf, type LoadHost, type LoadPlan } from "./load-host.ts";
 import { shareable } from "./open-loop.ts";
 import { prefixed } from "./prefixed.ts";
 import { RoutedClient, type Directory, type View } from "./routed-client.ts";
@@ -45,7 +45,7 @@ export class ClientFactory {
   constructor(plan: LoadPlan, host: LoadHost, load: ClientOwner, routes: Routes, directory: Directory | null) {
     const workload = competing(plan.workload);
     const { workloadOptions, groups, clients, sites, seed, openLoop, keyPrefix } = plan;
-    const [{ first, step }, { drawsStarts = true }] = [shareOf(plan), plan];
+    const { drawsStarts = true } = plan;
     this.#plan = plan;
     this.#host = host;
     this.#load = load;
@@ -54,7 +54,7 @@ export class ClientFactory {
       plan.transactions !== undefined || workload.model !== undefined || groups[0]!.reads.by === "snapshot";
     this.transactions = hasTransactions ? this.#transactionClients(load.stride * (openLoop?.outstanding ?? 1)) : null;
     const ranges = directory && { partitions: directory.ranges };
-    for (let client = first; client < clients; client += step) {
+    for (let client = globalIndexOf(plan, 0); client < clients; client = globalIndexOf(plan, this.own.length)) {
       const index = this.own.push(client) - 1;
       const site = client % sites.length;
       const random = createRandom(seed, `client ${client}`);
@@ -73,8 +73,7 @@ export class ClientFactory {
     const load = this.#load;
     const client = index % load.stride;
     const source = this.#sessionSources[client]?.(Math.floor(index / load.stride)) ?? this.sources[client]!;
-    const share = shareOf(this.#plan);
-    const usual = thinkOf(this.#plan, share.first + index * share.step, sites.length);
+    const usual = thinkOf(this.#plan, globalIndexOf(this.#plan, index), sites.length);
     const think = this.#host.think === undefined ? usual : this.#host.think(usual);
     if (this.transactions !== null) return this.transactions.create(index, source, think);
     const [first, view] = [this.#firstNumberOf(index), this.#views[client]];

@@ -52,8 +52,8 @@ export interface LoadPlan extends Pick<
   /** This generator's number, and how many there are. By default it is the only one. */
   readonly generator?: number;
   readonly generators?: number;
-  /** The generator holds every `step`-th client from `first` on. By default these two are `generators` and `generator`. */
-  readonly share?: { readonly first: number; readonly step: number };
+  /** The clients that this generator holds, in ascending order. By default it holds every `generators`-th one. */
+  readonly share?: readonly number[];
   /** Several generators need this for a final sample; see `Pool.time`. */
   readonly sharedTime?: (() => Micros) | undefined;
   /** On a cluster that also serves others, these keep the run's client numbers and keys apart from theirs. */
@@ -79,8 +79,11 @@ export interface LoadPlan extends Pick<
   readonly recovery?: Recovery;
 }
 
-export const shareOf = ({ share, generator = 0, generators = 1 }: LoadPlan): NonNullable<LoadPlan["share"]> =>
-  share ?? { first: generator, step: generators };
+/** Returns the place of a generator's client among those of all generators. Further sessions follow after the last client. */
+export function globalIndexOf({ share, clients, generator = 0, generators = 1 }: LoadPlan, index: number): number {
+  if (share === undefined) return generator + index * generators;
+  return share.length === 0 ? clients : share[index % share.length]! + Math.floor(index / share.length) * clients;
+}
 
 export interface LoadHost extends Pick<ClientHost, "setTimer" | "clearTimer"> {
   readonly now: Micros;

@@ -26,7 +26,7 @@ import { ClientFactory, type ClientOwner } from "./factory.ts";
 import { FinalSample } from "./final-sample.ts";
 import { LastWrites } from "./last-writes.ts";
 import type { Learner } from "./learner.ts";
-import { type LoadHost, type LoadPlan, shareOf } from "./load-host.ts";
+import { globalIndexOf, type LoadHost, type LoadPlan } from "./load-host.ts";
 import { OpenLoop, type OpenLoopHost } from "./open-loop.ts";
 import { ownPart, renamed } from "./prefixed.ts";
 import { Preparing, type Submit } from "./preparing.ts";
@@ -64,7 +64,7 @@ export class Load implements ClientOwner, BatchHost, OpenLoopHost {
   readonly #generator: number;
   readonly #generators: number;
   readonly #firstClient: number;
-  /** This is a multiple of the number of sites, so that all sessions of a client are at its site. */
+  /** The sites repeat after this many indexes, so that all sessions of a client are at its site. */
   readonly stride: number;
   /** The site of each index, and the nodes of each group. Every request needs both, so they are one load away. */
   readonly #sites: Uint16Array;
@@ -101,8 +101,7 @@ export class Load implements ClientOwner, BatchHost, OpenLoopHost {
     this.#generator = generator;
     this.#generators = generators;
     this.#firstClient = firstClient;
-    const { first, step } = shareOf(plan);
-    this.stride = Math.ceil(clients / step / sites.length) * sites.length;
+    this.stride = plan.share?.length || Math.ceil(clients / generators / sites.length) * sites.length;
     this.#readsSnapshots = groups[0]!.reads.by === "snapshot";
     this.#nodes = groups.map(({ nodes }) => nodes);
     this.#learners = groups.map(({ learner }) => learner);
@@ -113,7 +112,7 @@ export class Load implements ClientOwner, BatchHost, OpenLoopHost {
     const directory = (this.#directory = splits === undefined ? null : new Directory(splits, keyPrefix));
     this.readObservers = groups.map(({ reads }) => reads);
     const stickyOf = (client: number): Sticky =>
-      workload.stickyClients === true ? stickyAt(Math.floor((first + client * step) / sites.length)) : "none";
+      workload.stickyClients === true ? stickyAt(Math.floor(globalIndexOf(plan, client) / sites.length)) : "none";
     this.#routes = new Routes(plan, (client) => this.siteOf(client), stickyOf);
     const { own, starts, transactions } = (this.#factory = new ClientFactory(
       plan,
@@ -125,7 +124,7 @@ export class Load implements ClientOwner, BatchHost, OpenLoopHost {
     const sessions = this.stride * (openLoop?.outstanding ?? 1);
     this.starts = starts;
     this.capacity = transactions === null ? sessions : indexesWithTransactions(sessions);
-    this.#sites = new Uint16Array(this.capacity).map((_, index) => sites[(first + index * step) % sites.length]!);
+    this.#sites = new Uint16Array(this.capacity).map((_, index) => sites[globalIndexOf(plan, index) % sites.length]!);
     const pool = plan.sharedTime && { time: plan.sharedTime, numberOf: (index: number) => this.numberOf(index) };
     this.#lastWrites = plan.sample === undefined ? null : new LastWrites(this.capacity, host, pool);
     // Each of these features needs a decision for each request, which a batch of clients cannot make.
@@ -136,7 +135,8 @@ export class Load implements ClientOwner, BatchHost, OpenLoopHost {
     const preparation = workload.prepare?.(workloadOptions);
     this.preparation = preparation === undefined ? null : new Preparing(preparation, own, clients);
     const random = createRandom(seed, `arrivals ${generator}`);
-    const arrivals = openLoop && new Arrivals(openLoop, own.length / clients, own.length, random, first, step);
+    const arrivals =
+      openLoop && new Arrivals(openLoop, own.length / clients, own.length, random, generators > 1 ? own : undefined);
     this.openLoop =
       arrivals && new OpenLoop(arrivals, own.length, this.stride, openLoop.outstanding, this, openLoop.overloaded);
   }

@@ -1,7 +1,7 @@
 /** Derives the sites of a running cluster, and where its clients are, from the round trips between its nodes. */
 import type { ReplicaId } from "../../sdk/core/ids.ts";
 
-/** The sites of the replicas come first, spares included. Each further one is that of a load generator. */
+/** The sites of the replicas come first, spares included. Each further one belongs to a load generator. */
 export interface Survey {
   /** The round trips between the sites in ms. It is null where none was measured. */
   readonly rttMs: readonly (readonly (number | null)[])[];
@@ -13,16 +13,24 @@ export interface Survey {
   readonly silentLoads: readonly number[];
 }
 
+/** A generator has clients at one site for each replica that it asks. */
 export interface LoadSite {
+  readonly load: number;
   readonly site: number;
-  /** All replicas, by their round trip from the generator. */
+  /** The replica that these clients ask, and then all others by their round trip from the generator. */
   readonly nearest: readonly ReplicaId[];
 }
 
-/** If no replica is further than this many ms from any generator, they are all in one data centre or region. */
+/** Nodes within this many ms of each other are in one data centre or region. */
 const oneRegionMs = 5;
+/** Long round trips may differ by this share through noise alone. */
+const noise = 0.05;
 /** A generator within this many ms of a replica is at its site. The simulator takes that way for 0 ms. */
 const oneSiteMs = 2;
+
+const isBeside = (row: readonly number[], replica: ReplicaId): boolean => row[replica]! <= oneSiteMs;
+const isAboutAsNear = (ms: number, shortest: number): boolean =>
+  ms - shortest <= Math.max(oneRegionMs, noise * shortest);
 
 /** `trip` gives the round trip from a replica or a generator to a replica, or null. Generators follow the replicas in its numbers. */
 export function surveyOf(
@@ -31,25 +39,39 @@ export function surveyOf(
   trip: (from: number, to: ReplicaId) => number | null,
 ): Survey {
   const replicas = [...Array(counts.replicas).keys()];
-  const rows = Array.from({ length: counts.loads }, (_, load) =>
-    replicas.map((to) => trip(counts.replicas + load, to)),
-  );
-  const silentLoads = [...rows.keys()].filter((load) => rows[load]!.every((ms) => ms === null));
-  const isSpread = silentLoads.length > 0 || rows.every((row) => members.every((to) => (row[to] ?? 0) <= oneRegionMs));
-  const origins = [...replicas];
-  const loads: LoadSite[] = [];
-  for (const [load, row] of isSpread ? [] : rows.entries()) {
-    const sorted = replicas.toSorted((a, b) => (row[a] ?? Infinity) - (row[b] ?? Infinity) || a - b);
-    const loadsAt = (site: number): number => loads.filter((other) => other.site === site).length;
-    // Between replicas of one region the round trips are noise, which must not move the clients from run to run.
-    const [beside] = replicas
-      .filter((to) => (row[to] ?? Infinity) <= oneSiteMs)
-      .sort((a, b) => Number(members.includes(b)) - Number(members.includes(a)) || loadsAt(a) - loadsAt(b));
-    if (beside === undefined) loads.push({ site: origins.push(counts.replicas + load) - 1, nearest: sorted });
-    else loads.push({ site: beside, nearest: [beside, ...sorted.filter((to) => to !== beside)] });
-  }
   const between = (a: number, b: number): number | null =>
     a === b ? 0 : Math.min(a, b) < counts.replicas ? trip(Math.max(a, b), Math.min(a, b)) : null;
+  const inOneRegion = (a: ReplicaId, b: ReplicaId): boolean => (between(a, b) ?? Infinity) <= oneRegionMs;
+  const rows = Array.from({ length: counts.loads }, (_, load) =>
+    replicas.map((to) => trip(counts.replicas + load, to) ?? Infinity),
+  );
+  const silentLoads = [...rows.keys()].filter((load) => rows[load]!.every((ms) => ms === Infinity));
+  const heard = members.filter((to) => rows.some((row) => row[to]! < Infinity));
+  const shortest = rows.map((row) => Math.min(...members.map((to) => row[to]!)));
+  const isLan = rows.every((row) => members.every((to) => row[to]! <= oneRegionMs || row[to] === Infinity));
+  const areAllAlike =
+    heard.every((a) => heard.every((b) => inOneRegion(a, b))) &&
+    isAboutAsNear(Math.max(...shortest), Math.min(...shortest));
+  const isSpread = silentLoads.length > 0 || isLan || areAllAlike;
+  const origins = [...replicas];
+  const loads = (isSpread ? [] : rows).flatMap((row, load) => {
+    const sorted = replicas.toSorted((a, b) => row[a]! - row[b]! || a - b);
+    const first = sorted.find((to) => members.includes(to))!;
+    // The round trips to the replicas of one region differ by noise, however much, which must not choose among them.
+    const near = members.filter(
+      (to) => row[to]! < Infinity && (isAboutAsNear(row[to]!, row[first]!) || inOneRegion(first, to)),
+    );
+    // A generator beside a member leaves those further away to the generators beside them.
+    const asked = near.filter(
+      (to) => !isBeside(row, first) || isBeside(row, to) || !rows.some((other) => isBeside(other, to)),
+    );
+    // Without a choice among members, a generator may also be at the site of a spare.
+    return (near.length > 1 || isBeside(row, first) ? asked : [sorted[0]!]).map((to) => ({
+      load,
+      site: isBeside(row, to) ? to : origins.push(counts.replicas + load) - 1,
+      nearest: [to, ...sorted.filter((other) => other !== to)],
+    }));
+  });
   return {
     rttMs: origins.map((a) => origins.map((b) => between(a, b))),
     members,

@@ -90,7 +90,8 @@ test("nothing arrives before the start and after the end", () => {
 test.each([8, 9, 11])("fixed arrivals at %i clients are evenly spaced over four generators that start apart", (all) => {
   const seen = [0, 1, 2, 3].flatMap((generator) => {
     const own = Math.ceil((all - generator) / 4);
-    const arrivals = new Arrivals({ rate, arrivals: "fixed" }, own / all, own, createRandom(1, ""), generator, 4);
+    const turns = Array.from({ length: own }, (_, index) => generator + 4 * index);
+    const arrivals = new Arrivals({ rate, arrivals: "fixed" }, own / all, own, createRandom(1, ""), turns);
     const [start, behind] = [50_000 + 1700 * generator, 333 * generator];
     arrivals.start(start - behind, () => start);
     expect(arrivals.next).toBeGreaterThanOrEqual(start - behind);

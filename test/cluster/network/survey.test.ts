@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Surveyed } from "../../../src/bench/run/surveyed.ts";
-import { shareOf } from "../../../src/cluster/client/load-host.ts";
+import { globalIndexOf } from "../../../src/cluster/client/load-host.ts";
 import { surveyOf } from "../../../src/cluster/network/survey.ts";
 import { placeOf } from "../../../src/hosts/runtime/node/load-place.ts";
 
@@ -23,9 +23,9 @@ test("in a LAN the clients stay spread, also beside a distant spare", () => {
 test("a generator is at the site of the replica beside it, or else at one of its own", () => {
   const { loads, rttMs } = onLine([0, 60, 100], [101, 40, 300]);
   expect(loads).toEqual([
-    { site: 2, nearest: [2, 1, 0] },
-    { site: 3, nearest: [1, 0, 2] },
-    { site: 4, nearest: [2, 1, 0] },
+    { load: 0, site: 2, nearest: [2, 1, 0] },
+    { load: 1, site: 3, nearest: [1, 0, 2] },
+    { load: 2, site: 4, nearest: [2, 1, 0] },
   ]);
   expect(rttMs.slice(2)).toEqual([
     [100, 40, 0, 60, 200],
@@ -34,8 +34,43 @@ test("a generator is at the site of the replica beside it, or else at one of its
   ]);
 });
 
-test("the generators of a region with two replicas get one each, whichever is a little nearer", () => {
-  expect(onLine([0, 0.5, 100], [0.5, 0.5]).loads!.map(({ site }) => site)).toEqual([0, 1]);
+test.each([
+  [[12, 12, 12]],
+  [[150, 171, 158]],
+  [
+    [12, 13, 12],
+    [14, 15, 14],
+  ],
+])("the clients of one data centre stay spread if a generator's round trips are %j", (...rows) => {
+  const trip = (from: number, to: number) => rows[from - 3]?.[to] ?? 0.3;
+  expect(surveyOf({ replicas: 3, loads: rows.length }, [0, 1, 2], trip).loads).toBeNull();
+});
+
+test.each([
+  ["beside two replicas", [0, 0.5, 100], [0.5], ["0 1"], [0, 1]],
+  ["beside the same two replicas", [0, 0.5, 100], [0.5, 0.5], ["0 1", "0 1"], [0, 1, 0, 1]],
+  ["beside one of two zones", [0, 4, 100], [0], ["0 1"], [0, 3]],
+  ["in each of two zones", [0, 4, 100], [0, 4], ["0", "1"], [0, 1]],
+  ["far from a data centre", [0, 1, 100], [-30], ["0 1"], [3, 4]],
+  ["between two regions", [0, 400, 900], [204], ["0 1"], [3, 4]],
+  ["in the only data centre and far from it", [0, 1], [0, 80], ["0 1", "0 1"], [0, 1, 2, 3]],
+])("generators %s ask the replicas that are about equally near", (_, replicas, places, asked, sites) => {
+  const loads = onLine(replicas, places).loads!;
+  const byLoad = [...Map.groupBy(loads, ({ load }) => load).values()];
+  expect(byLoad.map((own) => own.map(({ nearest }) => nearest[0]).join(" "))).toEqual(asked);
+  expect(loads.map(({ site }) => site)).toEqual(sites);
+});
+
+test("in the topology file, each site of a generator is nearest to the replica that it has asked", () => {
+  const plan = { sites: ["A", "B", "C"], replicas: 3, cluster: { config: { name: "three" } } };
+  const { distances, file } = new Surveyed(plan, onLine([0, 1, 100], [-30]));
+  const { clients, rttMs } = JSON.parse(file);
+  expect(clients).toEqual(["load-0-to-0", "load-0-to-1"]);
+  expect(rttMs.slice(3)).toEqual([
+    [30, 31, 130, 0, 0],
+    [31.01, 31, 130, 0, 0],
+  ]);
+  expect(distances.rttMs[4]).toEqual([30, 31, 130, 0, 0]);
 });
 
 test("a silent replica leaves a gap, and a silent generator cannot be placed", () => {
@@ -67,20 +102,18 @@ test("the topology file has the members and the clients, but no spare", () => {
 });
 
 test("each client is held by one generator, which is at its site, and each site has the same number", () => {
-  const places = fc.array(fc.constantFrom(0, 50, 100, 400), { minLength: 1, maxLength: 6 });
+  const places = fc.array(fc.constantFrom(-30, -1, 0, 3, 100, 400), { minLength: 1, maxLength: 6 });
   fc.assert(
     fc.property(places, fc.integer({ min: 1, max: 7 }), (loads, clientsPerSite) => {
-      const loadSites = onLine([0, 50, 100], loads).loads!;
-      const held = loadSites.flatMap(({ site }, generator) => {
-        const place = placeOf(generator, { replicas: 3, loadSites });
-        const { first, step } = shareOf(place);
-        const own = [...Array(place.sites.length * clientsPerSite).keys()].filter(
-          (client) => client >= first && (client - first) % step === 0,
-        );
-        expect(own.filter((client) => place.sites[client % place.sites.length] !== site)).toEqual([]);
-        return own;
-      });
+      const loadSites = onLine([0, 2, 100], loads).loads!;
       const clients = new Set(loadSites.map(({ site }) => site)).size * clientsPerSite;
+      const held = [...loads.keys()].flatMap((generator) => {
+        const { sites, share } = placeOf(generator, { replicas: 3, loadSites, clientsPerSite });
+        const own = loadSites.filter(({ load }) => load === generator).map(({ site }) => site);
+        expect(share.filter((client) => !own.includes(sites[client % sites.length]))).toEqual([]);
+        const indexes = Array.from({ length: clients }, (_, index) => globalIndexOf({ share, clients }, index));
+        return indexes.filter((client) => client < clients);
+      });
       expect(held.toSorted((a, b) => a - b)).toEqual([...Array(clients).keys()]);
     }),
     { seed: 1, numRuns: 50 },
