@@ -10,7 +10,17 @@
  *   Figure 5   recover, NewLeader, NewLeaderAck    `#recover`, `#onNewLeader`, `#onNewLeaderAck`, recovery.ts
  *              Sync                                `#onSync`
  */
-import { hashPair, hasReplica, majorityOf, millisecond, nextBallot, noBallot, proposerOf, sizeOf } from "paxbench";
+import {
+  hashPair,
+  hasReplica,
+  majorityOf,
+  membersOf,
+  millisecond,
+  nextBallot,
+  noBallot,
+  proposerOf,
+  sizeOf,
+} from "paxbench";
 import { byteSizeOf, invariant, WaitingQueue, WaitingRoom } from "paxbench";
 import type { Ballot, Command, Env, Micros, Replica, ReplicaId, ReplicaSet, Status } from "paxbench";
 import { CatchUp } from "./catch-up.ts";
@@ -455,6 +465,11 @@ export class SwiftPaxosReplica implements Replica<Message, JournalRecord, Timer>
     invariant(roles === 0 || state.isNormal === (this.#acks === null), "leaders and followers have taken Sync");
     invariant(this.#room.size === this.#propagated.size, "the waiting room counts the postponed requests");
     state.assertInvariants();
+  }
+
+  chosenOptions(): { fastMembers?: string } {
+    const others = membersOf(this.#state.fixed).filter((replica) => replica !== this.#env.self);
+    return this.#leader && others.length > 0 ? { fastMembers: others.join("+") } : {};
   }
 
   status(): Status {

@@ -19,11 +19,13 @@ export class Predictions {
     this.#folder = folder;
   }
 
-  finished(index: number, result: RunResult, { survey }: Outcome): void {
+  finished(index: number, result: RunResult, { survey, chosenOptions }: Outcome): void {
     const [plan, topology] = [this.#plan, relative(process.cwd(), join(this.#folder.path, topologyFile))];
     const surveyed = new Surveyed(plan, survey!);
     if (this.#runs.size === 0) this.#folder.write(topologyFile, surveyed.file);
-    this.#runs.set(index, { plan, result, surveyed, topology });
+    const leader = result.leaders?.at(-1)?.site ?? result.leader;
+    const chosen = chosenOptions?.[plan.sites.indexOf(leader)] ?? {};
+    this.#runs.set(index, { plan, result, surveyed, topology, leader, chosenOptions: chosen });
   }
 
   /** This comes after all runs, because a node may be on this machine, and the simulation would disturb it. */
@@ -36,7 +38,7 @@ export class Predictions {
   }
 }
 
-const moved = "its members, leader or clients were elsewhere than in the first run";
+const moved = "its members, leader, quorum or clients were elsewhere than in the first run";
 
-const placesIn = ({ surveyed: { members, clients, isWide }, result }: Measured): string =>
-  isWide ? JSON.stringify([members, clients, result.leaders?.at(-1)?.site]) : "";
+const placesIn = ({ surveyed: { members, clients, isWide }, leader, chosenOptions }: Measured): string =>
+  isWide ? JSON.stringify([members, clients, leader, chosenOptions]) : "";

@@ -32,19 +32,21 @@ const relayTo = async (address: string, rttMs: number): Promise<string> => {
   return `127.0.0.1:${relay.address().port}`;
 };
 
-beforeAll(async () => {
-  const cluster = await clusterOf(3, 3, { options: { electionTimeout: 60_000 }, batch: 64, leader: 1 });
+async function start(name: string, given: object, rows: number[][]): Promise<void> {
+  const cluster = await clusterOf(3, rows.length - 3, { options: { electionTimeout: 60_000 }, ...given });
   // Only the run's file names the sites, which the nodes must not mind.
-  written(folder, "cluster.yaml", { ...cluster, sites: ["A", "B", "C"] });
-  for (const [node, row] of trips.entries()) {
+  written(folder, `${name}.yaml`, { ...cluster, sites: ["A", "B", "C"] });
+  for (const [node, row] of rows.entries()) {
     const replicas = await Promise.all(
       cluster.replicas.map(async (address, to) => (row[to] ? relayTo(address, row[to]) : address)),
     );
-    const file = written(folder, `${node}.yaml`, { ...cluster, replicas });
+    const file = written(folder, `${name}-${node}.yaml`, { ...cluster, replicas });
     nodes.push(new NodeProcess(node < 3 ? "replica" : "load", node % 3, file));
     await nodes.at(-1)!.listening();
   }
-}, 180_000);
+}
+
+beforeAll(() => start("cluster", { batch: 64, leader: 1 }, trips), 180_000);
 
 afterAll(async () => {
   await Promise.all(nodes.map((node) => node.end("SIGKILL")));
@@ -97,3 +99,10 @@ test("an open loop over records that the generators have loaded passes its check
   expect(run).toMatchObject({ violations: [], checks: { ledger: true, exactlyOnce: true } });
   expect(run.prediction.sites.map(({ site }) => site)).toEqual(run.clientSites);
 });
+
+test("the prediction has the cluster's fixed quorum, although another is nearer", async () => {
+  await start("fixed", { protocol: "swiftpaxos" }, [[], [120], [20, 120], [0, 120, 20]]);
+  const words = "run --cluster fixed.yaml --clients 3 --conflict 0 --warmup 1s --duration 2s --no-report --out fixed";
+  expect((await paxbench(words, { replies: 10 })).code).toBe(0);
+  expect(stored("fixed/result.json").runs[0].prediction.replay).toContain("swiftpaxos.fastMembers=1");
+}, 180_000);

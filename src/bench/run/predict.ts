@@ -1,6 +1,7 @@
 /** Simulates the experiment that has run on a cluster, on the round trips that it has measured. */
 import { fileURLToPath } from "node:url";
 import { UsageError } from "../../sdk/core/errors.ts";
+import type { Status } from "../../sdk/core/protocol.ts";
 import { withoutNotices } from "../../sdk/text/notices.ts";
 import { quoted } from "../../sdk/text/shell.ts";
 import { isBuiltIn, loadProtocol } from "../../hosts/plugins/modules.ts";
@@ -26,6 +27,10 @@ export interface Measured {
   readonly surveyed: Surveyed;
   /** The path of the file that has the round trips. */
   readonly topology: string;
+  /** The site of the last leader, which may not be the one that the cluster began with. */
+  readonly leader: string;
+  /** That leader's `Replica.chosenOptions`. */
+  readonly chosenOptions: Status;
 }
 
 /** Resolves to nothing in a LAN. It does not reject if the simulation fails, because the measured result stands. */
@@ -68,13 +73,14 @@ export async function predict(
   }
 }
 
-/** The cluster file's settings become flags. The leader is that of the run, because it may have changed since. */
-async function flagsOf({ plan, result, surveyed, topology }: Measured): Promise<RunFlags> {
+/** The cluster file's settings become flags, and so does what the cluster has chosen since it started. */
+async function flagsOf({ plan, surveyed, topology, leader, chosenOptions }: Measured): Promise<RunFlags> {
   const { typed, cluster, protocols, untilSteady } = plan;
   const [{ url, name, options }, { batch, split, durability }] = [protocols[0]!, cluster!.config];
   const defaults = defaultsOf(await loadProtocol(url));
-  const chosen = Object.entries(options).filter(([option, value]) => value !== defaults[option]);
-  const leader = result.leaders?.at(-1)?.site ?? result.leader;
+  const chosen = Object.entries({ ...options, ...chosenOptions }).filter(
+    ([option, value]) => value !== defaults[option],
+  );
   return {
     ...runDefaults,
     protocol: [isBuiltIn(url) ? name : fileURLToPath(url)],

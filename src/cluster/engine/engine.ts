@@ -239,6 +239,11 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
     return this.#executor.machineOf(range);
   }
 
+  chosenOptions(): Status | undefined {
+    // A plug-in from before this method may have a field of the same name.
+    return typeof this.#replica.chosenOptions === "function" ? this.#replica.chosenOptions() : undefined;
+  }
+
   status(): Status {
     return this.#replica.status();
   }

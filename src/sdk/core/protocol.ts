@@ -83,6 +83,11 @@ export interface Replica<M, R, T extends string> {
   onTransfer?(successor: ReplicaId): void;
   /** Throws an `InvariantError` if the replica's state is inconsistent. Simulations call this after every step. */
   assertInvariants?(): void;
+  /**
+   * Returns values of options that would repeat what this replica has chosen by itself, such as a fixed quorum. The
+   * prediction of `run --cluster` uses those of the leader, because simulated replicas may choose otherwise.
+   */
+  chosenOptions?(): Readonly<Record<string, OptionValue>>;
   status(): Status;
 }
 
@@ -101,7 +106,10 @@ export interface Env {
    * See `Protocol.changesMembers`.
    */
   readonly members?: ReplicaSet;
-  /** All replicas, sorted by round-trip time from this one, which comes first. A prefix is the nearest quorum. */
+  /**
+   * All replicas, sorted by round-trip time from this one, which comes first. A prefix is the nearest quorum. A cluster
+   * file has no distances, so its replicas follow this one in the file's order.
+   */
   readonly nearest: readonly ReplicaId[];
   /** The replica that should campaign first in a new cluster. This is a hint, which leaderless protocols ignore. */
   readonly initialLeader: ReplicaId;

@@ -158,6 +158,7 @@ class Coordinator implements ClusterListener {
         executedCommands: executedCommands!,
         executedInMoreGroups,
         survey,
+        chosenOptions: this.#groups[0]!.chosenOptions,
       };
     } finally {
       this.#signal?.removeEventListener("abort", notify);

@@ -1,4 +1,5 @@
 /** Feeds what the replicas of one group report during a live run to that group's checkers, and asks for their verdict. */
+import type { Status } from "../../../sdk/core/protocol.ts";
 import type { Ledger } from "../../../check/ledger.ts";
 import type { Evidence, Violation } from "../../../check/violation.ts";
 import { hasReplica, type ReplicaId } from "../../../sdk/core/ids.ts";
@@ -35,6 +36,7 @@ export class GroupMonitor {
   readonly members: Membership;
   /** The number of commands that each replica had executed when it last reported its state. */
   readonly executedCommands: number[];
+  readonly chosenOptions: (Status | undefined)[] = [];
   readonly #group: GroupSettings;
   readonly #run: MonitoredRun;
   readonly #checks: GroupChecks;
@@ -90,6 +92,7 @@ export class GroupMonitor {
       case "settled":
         this.#digests.set(replica, report.digest);
         this.executedCommands[replica] = report.executedCommands;
+        this.chosenOptions[replica] = report.chosenOptions;
         return this.#releaseExecutions();
     }
   }

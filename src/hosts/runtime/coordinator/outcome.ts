@@ -1,4 +1,5 @@
 /** Defines the progress that the coordinator reports during a live run, and the outcome that it returns. */
+import type { Status } from "../../../sdk/core/protocol.ts";
 import type { Histogram } from "hdr-histogram-js";
 import type { Evidence } from "../../../check/violation.ts";
 import type { BudgetEffect } from "../../../cluster/client/history-budget.ts";
@@ -82,6 +83,8 @@ export interface RunOutcome extends Evidence {
   readonly io?: IoUsage;
   /** Only a run on a running cluster has this. */
   readonly survey?: Survey | undefined;
+  /** `Replica.chosenOptions` of each replica of the first group, at the end of the run. */
+  readonly chosenOptions?: readonly (Status | undefined)[];
   /** The nodes with members that were down at the end. What they lack is not checked. */
   readonly gone: readonly ReplicaId[];
   readonly lost: readonly LostReplica[];

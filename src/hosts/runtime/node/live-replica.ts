@@ -200,7 +200,13 @@ export class LiveReplica implements EngineHost, Observer, SnapshotSource {
     if (progress === this.#reportedAt) return;
     this.#reportedAt = progress;
     this.flushReports();
-    this.#report({ type: "settled", digest: this.engine.digest(), executedCommands });
+    const chosenOptions = this.engine.chosenOptions();
+    this.#report({
+      type: "settled",
+      digest: this.engine.digest(),
+      executedCommands,
+      ...(chosenOptions && { chosenOptions }),
+    });
   }
 
   // --- SnapshotSource ---

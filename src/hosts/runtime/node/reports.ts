@@ -1,4 +1,5 @@
 /** The messages that nodes send to the coordinator. They are plain data, because they cross threads and processes. */
+import type { Status } from "../../../sdk/core/protocol.ts";
 import type { Violation } from "../../../check/violation.ts";
 import type { BudgetedPhase } from "../../../cluster/client/history-budget.ts";
 import type { Micros, ReplicaSet } from "../../../sdk/core/ids.ts";
@@ -78,7 +79,12 @@ export type GroupReport = { readonly group?: GroupId } & (
   /** The replica has dropped this many further messages of a node. `reason` is that of the first. */
   | { readonly type: "dropped"; readonly from: NodeId; readonly messages: number; readonly reason: string }
   /** The replica sends this in the settle phase whenever it has executed more. */
-  | { readonly type: "settled"; readonly digest: string; readonly executedCommands: number }
+  | {
+      readonly type: "settled";
+      readonly digest: string;
+      readonly executedCommands: number;
+      readonly chosenOptions?: Status;
+    }
 );
 
 /** Nodes send these when they stop. `work` is null if the node did not live through the measured window. */
