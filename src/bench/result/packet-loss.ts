@@ -18,7 +18,7 @@ export const packetLossRules = {
       const times = lossy.reduce((most, { needed }) => Math.max(most, needed), 0) / (1000 * measuredMs);
       return measuredMs === 0 || times <= 1
         ? null
-        : `a connection carried ${times.toFixed(1)} times what TCP with CUBIC can at this packet loss: the model has no congestion control, so real latency is higher and throughput lower; use smaller values, less load or less loss (rule: more than 1.22 ÷ √packetLoss full packets per round trip)`;
+        : `a connection carried ${times.toFixed(1)} times what TCP with CUBIC can at this packet loss: the model has no congestion control, so real latency is higher and throughput lower; use smaller values, less load or less loss (rule: more full packets per round trip than both 1.22 ÷ √packetLoss and 1.054 × (round trip in seconds ÷ packetLoss)^0.75)`;
     },
     advice: "TCP carries less at this packetLoss; expect more latency",
     caveat: "links carried more than TCP can at this packet loss",
@@ -28,7 +28,7 @@ export const packetLossRules = {
       const share = sum(lossy.map(({ lone }) => lone)) / Math.max(1, sum(lossy.map(({ packets }) => packets)));
       return share <= loneShare
         ? null
-        : `after ${wholePercent(share)} of the packets, their connection was idle for a round trip, so the latencies are lower bounds: the model resends a lost packet after 9/8 of a round trip, but Linux needs a later packet to notice the loss, or else up to two round trips and 200 ms (rule: more than ${wholePercent(loneShare)})`;
+        : `after ${wholePercent(share)} of the packets, their connection was idle for a round trip, so the latencies are lower bounds: the model resends a lost packet after 9/8 of a round trip, but Linux needs a later packet to notice the loss, or else at least a round trip and 200 ms (rule: more than ${wholePercent(loneShare)})`;
     },
     advice: "idle TCP notices packetLoss later; expect longer tails",
     caveat: "idle connections notice a lost packet later than modelled",

@@ -1,5 +1,5 @@
 /** Models how TCP repairs the loss of a packet. docs/inputs.md#packet-loss says what the model leaves out. */
-import type { Micros } from "../../sdk/core/ids.ts";
+import { second, type Micros } from "../../sdk/core/ids.ts";
 import type { Random } from "../../sdk/core/random.ts";
 import type { LossyUsage } from "../measure/usage.ts";
 import { roundTrip, type Topology } from "./topology.ts";
@@ -24,8 +24,12 @@ const packetBytes = 1448;
  */
 const recoveryOf = (roundTripTime: Micros): Micros => Math.round((9 * roundTripTime) / 8);
 
-/** A sender that halves its window at each loss gets so many packets through in a round trip (Mathis et al., 1997). */
-const windowAt = (share: number): number => 1.22 / Math.sqrt(share);
+/**
+ * Returns the packets that CUBIC gets through in a round trip. That is Reno's window (Mathis et al., 1997), unless its own is
+ * larger, as on long links with little loss (RFC 8312, section 5.1).
+ */
+const windowAt = ({ share, roundTrip: roundTripTime }: PacketLoss): number =>
+  Math.max(1.22 / Math.sqrt(share), 1.054 * (roundTripTime / second / share) ** 0.75);
 
 /** Returns null if nothing is lost, as within a site. */
 export const packetLossBetween = (topology: Topology | null, from: number, to: number, share = 0): PacketLoss | null =>
@@ -77,7 +81,7 @@ export class Packets {
   takeUsage(): LossyUsage {
     const { packets, bytes, lone } = this.#used;
     this.#used = { packets: 0, bytes: 0, lone: 0 };
-    return { packets, lone, needed: (bytes / packetBytes / windowAt(this.#loss.share)) * this.#loss.roundTrip };
+    return { packets, lone, needed: (bytes / packetBytes / windowAt(this.#loss)) * this.#loss.roundTrip };
   }
 
   #drawDelay(): Micros {

@@ -2,6 +2,8 @@ import { expect, test } from "vitest";
 import type { RunFlags } from "../../../src/bench/plan/flags.ts";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import { packetLossRules } from "../../../src/bench/result/packet-loss.ts";
+import { Packets } from "../../../src/cluster/network/packet-loss.ts";
+import type { Random } from "../../../src/sdk/core/random.ts";
 import { flagsOf } from "../../support/flags.ts";
 import { simulation } from "../../support/kinds.ts";
 import { simulatedResult } from "../../support/simulated-result.ts";
@@ -30,4 +32,13 @@ test.each<[Partial<RunFlags>, string[]]>([
   const usual = { topology: "epaxos5-aws-2020", clients: "10", duration: "2s" };
   const { warnings } = await simulatedResult(await planOf(flagsOf({ ...usual, ...flags }), import.meta.dirname));
   expect(warnings.map(({ rule }) => rule).filter((rule) => rule in packetLossRules)).toEqual(expected);
+});
+
+test.each([
+  [0.01, 60_000, 12.2],
+  [0.0001, 200_000, 315.2],
+])("at a loss of %d, CUBIC needs a round trip of %i µs for %d packets", (share, roundTrip, window) => {
+  const packets = new Packets({ share, roundTrip }, { unit: () => 0.5 } as Random);
+  packets.send(0, window * 1448);
+  expect(packets.takeUsage().needed / roundTrip).toBeCloseTo(1, 3);
 });
