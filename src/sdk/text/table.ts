@@ -42,10 +42,14 @@ export const tableOf = (file: string, text: string): Table => {
   const isLatex = all.some((line) => line.includes("&") && line.includes("\\\\"));
   const lines = all.map((line) => (isComment(line) || isRule(line) ? "" : isLatex ? fromLatex(line) : line));
   const filled = lines.filter((line) => line.trim() !== "");
+  // The text around a Markdown table may have more lines than the table.
+  const isMarkdown = all.some((line, index) => isRule(line) && line.includes("|") && lines[index - 1]?.includes("|"));
   // Commas are tried last, because they may occur within numbers.
-  const delimiter = ["\t", ";", "|", ","].find(
-    (sign) => 2 * filled.filter((line) => line.trim().includes(sign)).length >= filled.length,
-  );
+  const delimiter = isMarkdown
+    ? "|"
+    : ["\t", ";", "|", ","].find(
+        (sign) => 2 * filled.filter((line) => line.trim().includes(sign)).length >= filled.length,
+      );
   const spaces =
     filled.some((line) => /\d \d/.test(line)) || !filled.some((line) => /\S {2}/.test(line)) ? / +/g : / {2,}/g;
   const delimited = (line: string): string => (delimiter === undefined ? line.trim().replaceAll(spaces, "\t") : line);

@@ -22,6 +22,7 @@ test.each(
       "| | A | B | C |\n|---|--:|---|---|\n| A | - | 40.5 ms | 90 ms |\n| B | 40.5 ms | - | 130 ms |\n| C | 90 ms | 130 ms | - |",
     "aligned Markdown between lines with a colon":
       "Table 1: round trips\n\n| site | A | B | C |\n| --- | :---: | :---: | ---: |\n| A | 0 | 40.5 | 90 |\n| B | | 0 | 130 |\n\nSource: ping",
+    "Markdown above many lines of attributes": `| | A | B | C |\n|-|-|-|-|\n| A | 0 | 40.5 | 90 |\n| B | | 0 | 130 |${'\n{: tab-title="Zones, by month"}'.repeat(5)}`,
     "columns of spaces": "   A  B  C\nA  0  40.5  90\nB  40.5  0  130\nC  90  130  0",
     "an upper half": ",A,B,C\nA,,40.5,90\nB,,,130\nC,,,",
     "a lower half": ",A,B,C\nA\nB,40.5\nC,90,130",
@@ -145,3 +146,11 @@ test.each([
 ])("what is in doubt is refused with its cause: %#", (text, message) =>
   expect(() => readTopology(saved(text))).toThrow(message),
 );
+
+test.each([
+  ",A,B,New York\nA,1,15,90\nB,15,1,76\nNYC,90,76,1",
+  ",A,B,New York\nNYC,90,76,0\nA,0,15,90\nB,15,0,76",
+  ",New York,London,Paris\nNYC,0,76,90\nLON,76,0,15\nPAR,90,15,0",
+])("a site with two names is refused in %j", (text) => {
+  expect(() => readTopology(saved(text))).toThrow(/row "NYC" .* column "New York"/);
+});

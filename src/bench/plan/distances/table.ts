@@ -91,6 +91,10 @@ const withAllSites = (rows: readonly Row[]): readonly Row[] => {
   const [headings, labels] = [head.cells.slice(1), body.map(({ cells }) => cells[0]!)];
   const [isUpper, isLower] = [isAhead(labels, headings), isAhead(headings, labels)];
   if (!isUpper && !isLower) return rows;
+  // A whole matrix has such names too if the row of a renamed site has moved. Its two names then meet in a zero.
+  const corner = isUpper ? body[0]!.cells.at(-1) : body.at(-1)!.cells[1];
+  const isWhole = body.every(({ cells }) => cells.filter(isDelay).length === headings.length);
+  if (isWhole && quantityOf(corner!)?.value === 0) return rows;
   const [column, name] = isUpper ? [1, labels[0]!] : [head.cells.length, labels.at(-1)!];
   return rows.map((row) => ({
     line: row.line,
@@ -188,6 +192,7 @@ class Table {
       throw new UsageError(
         `${this.#locationOf(top)()}: ${rows.length} rows for ${headings.length} sites; allowed: one row per site`,
       );
+    if (hasLabels && rows.length === headings.length) this.#refuseRenamed(rows);
     for (const [number, row] of rows.entries()) {
       const cells = row.cells.slice(hasLabels ? 1 : 0);
       const from = hasLabels ? this.#measured.site(row.cells[0]!, this.#locationOf(row)) : number;
@@ -200,6 +205,24 @@ class Table {
     }
     const added = this.#measured.sites.slice(headings.length);
     if (added.length > 0) notice(`${this.#measured.file}: sites with a row and no column: ${someOf(added)}`);
+  }
+
+  /** A site whose row and column have different names would become two sites, which could form a quorum without any delay. */
+  #refuseRenamed(rows: readonly Row[]): void {
+    const { sites } = this.#measured;
+    const partners = rows.map(({ cells }) => spelled(cells[0]!, sites));
+    const unpaired = [...sites.keys()].filter((column) => !partners.includes(sites[column]));
+    for (const [position, row] of rows.entries()) {
+      if (partners[position] !== undefined || row.cells[0] === "") continue;
+      // If no name is shared, the rows may really be other sites than the columns, so their position says nothing.
+      const column =
+        unpaired.find((each) => quantityOf(row.cells[each + 1] ?? "")?.value === 0) ??
+        unpaired.find((each) => each === position && unpaired.length < sites.length);
+      if (column !== undefined)
+        throw new UsageError(
+          `${this.#locationOf(row)()}: the row "${excerpt(row.cells[0]!)}" has no column, and the column "${sites[column]!}" has no row; allowed: the same name for both, or a row and a column for each`,
+        );
+    }
   }
 
   #add(from: number, to: number, cell: string, row: Row): void {
