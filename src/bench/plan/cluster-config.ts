@@ -14,7 +14,7 @@ import { isLoopback } from "./address.ts";
 import type { Given } from "./cluster-file.ts";
 import { readKeyFolder } from "./key-files.ts";
 import { sitesOf } from "./regions.ts";
-import { excerpt } from "../../sdk/core/spelling.ts";
+import { excerpt, spelled } from "../../sdk/core/spelling.ts";
 import { readText } from "../../sdk/text/file.ts";
 
 /** Returns the fields of a cluster file that give the layout's nodes these addresses. */
@@ -32,7 +32,7 @@ export const nodesInFile = <A>(
 
 /** See `readCluster`. Paths are relative to `file`, and errors name it. */
 export const configOf = async (given: Given, file: string, discovers = false): Promise<ClusterConfig> => {
-  const { name, protocol: spec, options, spares, loads, leader, seed, batch, durability, data, tls, insecure } = given;
+  const { name, protocol: spec, options, spares, loads, seed, batch, durability, data, tls, insecure } = given;
   const { replicas, size, partitioning } = nodesOf(given, file);
   const listed = [...replicas, ...loads].filter(({ port }) => port !== 0);
   if (!discovers && listed.length < replicas.length + loads.length)
@@ -49,9 +49,7 @@ export const configOf = async (given: Given, file: string, discovers = false): P
     throw new UsageError(
       `${file}: sites: ${excerpt(sites.join(", "), 200)}; allowed: a name for each of the ${size} replicas`,
     );
-  const members = size - spares;
-  if (members > 0 && leader >= members)
-    throw new UsageError(`${file}: leader ${leader}: allowed: a replica in 0..${members - 1}`);
+  const leader = leaderIn(given, sites ?? [], size - spares, file);
   const named = listed.map(({ host, port }) => `${host}:${port}`);
   const twice = named.find((address, node) => named.indexOf(address) < node);
   if (twice !== undefined) throw new UsageError(`${file}: ${twice} is given twice; allowed: one node an address`);
@@ -97,6 +95,14 @@ export const configOf = async (given: Given, file: string, discovers = false): P
   };
   const shared = withFormerOptions(config);
   return asJournaled({ ...config, fingerprint: fingerprintOf(version, protocol.name, shared.protocolOptions, shared) });
+};
+
+const leaderIn = ({ leader }: Given, sites: readonly string[], members: number, file: string): number => {
+  const replica = typeof leader === "number" ? leader : sites.indexOf(spelled(leader, sites) ?? "");
+  // A cluster without members is refused later, for its spares.
+  if (members <= 0 || (replica >= 0 && replica < members)) return replica;
+  const named = sites.length === 0 ? "" : `a site (${sites.slice(0, members).join(", ")}) or `;
+  throw new UsageError(`${file}: leader ${excerpt(String(leader))}: allowed: ${named}a replica in 0..${members - 1}`);
 };
 
 const naming =

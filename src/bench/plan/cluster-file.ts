@@ -82,7 +82,13 @@ const shape = fields({
   spares: z.number().int().min(0).default(0),
   /** Only a cluster whose replicas are found by discovery may have none. */
   loads: z.array(address).min(1).max(inputLimits.loads).default([]),
-  leader: z.number().int().min(0).default(0),
+  /** A number never means a site of that name, because the journals of existing clusters record their first leader. */
+  leader: z
+    .preprocess(
+      (given) => parseWhole(typedAs(given)) ?? given,
+      z.union([z.number().int().min(0), z.string()], "allowed: a replica's site or number"),
+    )
+    .default(0),
   seed: z.number().int().min(0).default(1),
   batch: z.number().int().min(1).max(65_536).default(1024),
   split: z.enum(splits).optional(),

@@ -34,6 +34,14 @@ const fixture = (name: string): string =>
 const tls = `tls: { ca: ${fixture("ours-ca.pem")}, cert: ${fixture("ours.pem")}, key: ${fixture("ours.key")} }`;
 
 describe("a cluster file", () => {
+  it("may name its leader by the site of a member", async () => {
+    const sites = "sites: [Paris, Ohio, Tokyo]";
+    expect((await read(changed({}, sites, "leader: ohio"))).initialLeader).toBe(1);
+    expect((await read(changed({}, "sites: ['1', '2', '3']", "leader: '1'"))).initialLeader).toBe(1);
+    for (const leader of ["leader: Tokyo", "leader: Rome"])
+      await expect(read(changed({}, sites, "spares: 1", leader))).rejects.toThrow("a site (Paris, Ohio) or");
+  });
+
   it("says who is where, and what they run", async () => {
     const config = await read(
       changed(
