@@ -86,6 +86,7 @@ export { ballotOf, nextBallot, noBallot, proposerOf, roundOf, type Ballot } from
 
 // Options of protocols and workloads.
 export {
+  byteSize,
   file,
   flag,
   mebibyte,

@@ -8,6 +8,7 @@
  * request.
  */
 import {
+  byteSize,
   defineWorkload,
   readOf,
   share,
@@ -62,7 +63,7 @@ export default defineWorkload<Settings>({
     pool: wholeNumber(1, 1, 1_000_000, "number of shared keys, which are equally likely"),
     keysPerCommand: wholeNumber(1, 1, 2, "number of distinct keys per operation; each may come from the pool"),
     reads: share(0, "fraction of operations that are reads; the others are writes"),
-    valueBytes: wholeNumber(100, 1, 1_048_576, "size of each written value, in bytes"),
+    valueBytes: byteSize(100, 1, 1_048_576, "size of each written value, in bytes"),
   },
   create,
 });

@@ -5,6 +5,7 @@
  * own `keys` keys, round-robin. Each client stands for one benchmark process with its own range of keys.
  */
 import {
+  byteSize,
   defineWorkload,
   readOf,
   share,
@@ -44,7 +45,7 @@ export default defineWorkload<Settings>({
     conflict: share(0.02, "probability that an operation uses the shared key"),
     keys: wholeNumber(1000, 1, 1_000_000_000, "number of each client's own keys, which it uses round-robin (Paxi's K)"),
     writes: share(0.5, "fraction of operations that are writes (Paxi's W); the others are reads"),
-    valueBytes: wholeNumber(16, 1, 1_048_576, "size of each written value, in bytes"),
+    valueBytes: byteSize(16, 1, 1_048_576, "size of each written value, in bytes"),
   },
   create,
 });

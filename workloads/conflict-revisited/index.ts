@@ -5,11 +5,11 @@
  * measure the conflict rate, as the workload zipf does.
  */
 import {
+  byteSize,
   defineWorkload,
   readOf,
   share,
   pooledValue,
-  wholeNumber,
   writeOf,
   type ClientEnv,
   type OperationSource,
@@ -38,7 +38,7 @@ export default defineWorkload<Settings>({
   options: {
     conflict: share(0.02, "probability that an operation uses the shared key"),
     writes: share(1, "fraction of operations that are writes; the others are reads"),
-    valueBytes: wholeNumber(16, 1, 1_048_576, "size of each written value, in bytes"),
+    valueBytes: byteSize(16, 1, 1_048_576, "size of each written value, in bytes"),
   },
   create,
 });

@@ -7,6 +7,7 @@
  * Other tools define the conflict rate differently; see conflict-fantoch, conflict-paxi and conflict-revisited.
  */
 import {
+  byteSize,
   decimal,
   defineWorkload,
   readOf,
@@ -65,7 +66,7 @@ export default defineWorkload<Settings>({
     conflict: share(0.02, "probability that an operation uses the shared key"),
     keysPerCommand: wholeNumber(1, 1, 1000, "number of keys per operation; only the first can be the shared key"),
     reads: share(0, "fraction of operations that are reads; the others are writes"),
-    valueBytes: wholeNumber(16, 1, 1_048_576, "size of each written value, in bytes"),
+    valueBytes: byteSize(16, 1, 1_048_576, "size of each written value, in bytes"),
   },
   create: (env, settings) => new Source(env, settings),
 });

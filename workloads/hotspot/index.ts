@@ -5,6 +5,7 @@
  * SIGMOD'19 §4) draws from normal distributions with a moving mean.
  */
 import {
+  byteSize,
   defineWorkload,
   readOf,
   share,
@@ -54,7 +55,7 @@ export default defineWorkload<Settings>({
     every: wholeNumber(100, 1, 1_000_000_000, "number of operations per client before the hot spot moves"),
     locality: share(1, "probability that a client uses its own site's keys; otherwise it picks a random site"),
     writes: share(0.5, "fraction of operations that are writes; the others are reads"),
-    valueBytes: wholeNumber(16, 1, 1_048_576, "size of each written value, in bytes"),
+    valueBytes: byteSize(16, 1, 1_048_576, "size of each written value, in bytes"),
   },
   create,
 });

@@ -2,7 +2,7 @@
  * Reads of one key, with writes evenly spaced among them. With `--rate` and `arrivals=fixed` a client is a steady writer
  * and a steady reader at once.
  */
-import { defineWorkload, readOf, share, pooledValue, wholeNumber, writeOf } from "paxbench";
+import { byteSize, defineWorkload, readOf, share, pooledValue, writeOf } from "paxbench";
 
 interface Settings {
   readonly writes: number;
@@ -17,7 +17,7 @@ export default defineWorkload<Settings>({
   source: "Terrace, Freedman: Object Storage on CRAQ, USENIX ATC 2009, §6",
   options: {
     writes: share(0.1, "fraction of operations that are writes; the others are reads"),
-    valueBytes: wholeNumber(16, 1, 1_048_576, "size of each written value, in bytes"),
+    valueBytes: byteSize(16, 1, 1_048_576, "size of each written value, in bytes"),
   },
   create: ({ client }, { writes, valueBytes }) => {
     let drawn = 0;

@@ -5,6 +5,7 @@
  * gets which operation.
  */
 import {
+  byteSize,
   defineWorkload,
   inputLimits,
   largeFile,
@@ -54,9 +55,9 @@ export default defineWorkload<Settings>({
       convert,
       open: (scratch) => new Recording(scratch),
     }),
-    valueBytes: wholeNumber(16, 1, 1_048_576, "size of the value for writes that have none in the trace, in bytes"),
+    valueBytes: byteSize(16, 1, 1_048_576, "size of the value for writes that have none in the trace, in bytes"),
     fields: fieldsOption,
-    maxValueBytes: wholeNumber(
+    maxValueBytes: byteSize(
       defaults.maxValueBytes,
       1,
       inputLimits.value,

@@ -1,5 +1,6 @@
 /** The properties of YCSB's CoreWorkload, under its names and with its defaults. */
 import {
+  byteSize,
   flag,
   number,
   oneOf,
@@ -32,7 +33,7 @@ export type Settings = Common & Partial<Rare>;
 const lengths = ["constant", "uniform", "zipfian"] as const;
 const rare: Options<Rare> = {
   fieldlengthdistribution: oneOf("constant", lengths, "distribution of field sizes, up to fieldlength"),
-  minfieldlength: wholeNumber(1, 1, 65_536, "minimum size of a field if sizes vary, in bytes"),
+  minfieldlength: byteSize(1, 1, 65_536, "minimum size of a field if sizes vary, in bytes"),
   scanlengthdistribution: oneOf("uniform", lengths, "distribution of scan lengths"),
   minscanlength: wholeNumber(1, 1, 10_000, "minimum number of records per scan"),
   insertorder: oneOf("hashed", ["hashed", "ordered"], "whether keys are hashed or sort by record number"),

@@ -1,5 +1,5 @@
 /** The options of the YCSB workload, and the operation mixes of its core workloads A to F. */
-import { oneOf, wholeNumber, type Option, type Options } from "paxbench";
+import { byteSize, oneOf, wholeNumber, type Option, type Options } from "paxbench";
 
 export const kinds = ["read", "update", "insert", "scan", "readModifyWrite"] as const;
 /** YCSB's request distributions, which choose the record of an operation. */
@@ -65,6 +65,6 @@ export const options: Options<Common> = {
   ),
   records: wholeNumber(1000, 1, 100_000_000, "number of records that are loaded before the run"),
   fields: wholeNumber(10, 1, 1000, "number of fields per record"),
-  fieldBytes: wholeNumber(100, 1, 65_536, "size of each field, in bytes"),
+  fieldBytes: byteSize(100, 1, 65_536, "size of each field, in bytes"),
   maxScan: wholeNumber(100, 1, 10_000, "maximum number of records per scan"),
 };

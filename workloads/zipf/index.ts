@@ -5,6 +5,7 @@
  * rank.
  */
 import {
+  byteSize,
   decimal,
   defineWorkload,
   number,
@@ -76,7 +77,7 @@ export default defineWorkload<Settings>({
     exponent: number(0.99, 0, 100, "Zipf exponent; 0 is uniform, and higher values favour a few keys more"),
     keysPerCommand: wholeNumber(1, 1, 1000, "number of distinct keys per operation"),
     writes: share(0.5, "fraction of operations that are writes; the others are reads"),
-    valueBytes: wholeNumber(16, 1, 1_048_576, "size of each written value, in bytes"),
+    valueBytes: byteSize(16, 1, 1_048_576, "size of each written value, in bytes"),
   },
   create: (env, settings) => new Source(env, settings),
 });

@@ -20,7 +20,8 @@ export const builtIn = (folder: "topologies" | "scenarios" | "plans" | "costs" |
   );
 };
 
-const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isFile() === true;
+/** `statSync` alone would throw for a text that cannot be a path, such as a long list of names. */
+const isFile = (path: string): boolean => existsSync(path) && statSync(path).isFile();
 
 /** A user's file takes precedence over a built-in one of the same name that came after the first release. */
 const shadows = (flag: string, name: string): boolean => isFile(name) && !firstRelease().files[flag]!.includes(name);

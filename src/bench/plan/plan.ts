@@ -9,7 +9,7 @@ import type { OpenLoopSettings } from "../../cluster/client/open-loop.ts";
 import { UsageError } from "../../sdk/core/errors.ts";
 import { maxReplicas, millisecond, second, type Micros } from "../../sdk/core/ids.ts";
 import { inputLimits } from "../../sdk/core/limits.ts";
-import { parseDuration, parseOptions, parseSettings, share } from "../../sdk/core/option.ts";
+import { allowedInsteadOf, parseDuration, parseOptions, parseSettings, share } from "../../sdk/core/option.ts";
 import { parseNumber, punctuationHint } from "../../sdk/core/spelling.ts";
 import { settingsFor } from "../../hosts/plugins/alias.ts";
 import { durabilities, type Durability } from "../../hosts/runtime/node/settings.ts";
@@ -393,9 +393,7 @@ const settingsOf = ({ set, conflict }: RunFlags): Map<string, string> => {
   if (conflict === undefined) return settings;
   const probability = share(0, "");
   if (probability.parse(conflict) === undefined)
-    throw new UsageError(`--conflict ${conflict}: allowed: ${probability.allowed}${punctuationHint(conflict)}`).about(
-      "conflict",
-    );
+    throw new UsageError(`--conflict ${conflict}: ${allowedInsteadOf(conflict, probability)}`).about("conflict");
   if (settings.has("conflict"))
     throw new UsageError(`--conflict ${conflict}: conflict is given twice`).about("conflict");
   return settings.set("conflict", conflict);

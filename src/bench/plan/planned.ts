@@ -2,6 +2,7 @@
 import { join } from "node:path";
 import type { OpenLoopSettings } from "../../cluster/client/open-loop.ts";
 import { millisecond, type Micros, type ReplicaId } from "../../sdk/core/ids.ts";
+import { parseSize } from "../../sdk/core/option.ts";
 import type { ReadKind } from "../../sdk/core/read-kind.ts";
 import type { Durability } from "../../hosts/runtime/node/settings.ts";
 import { isFailure, type Scenario } from "../../cluster/faults/scenario.ts";
@@ -200,4 +201,16 @@ export const loadSettingsOf = (plan: Plan, run: PlannedRun): LoadSettings => ({
 export const takesAsName = ({ topology, protocols, workload }: Plan, key: string, text: string): boolean => {
   if (key === "leader" || key === "sites") return topology?.sites.includes(text) === true;
   return [...protocols, workload].some(({ options }) => options[key.split(".").at(-1)!] === text);
+};
+
+/** Returns the number of bytes if the plan takes this value of an option as one. An option that counts in MiB does not. */
+export const bytesTaken = ({ protocols, workload }: Plan, key: string, text: string): number | undefined => {
+  const bytes = parseSize(text);
+  if (bytes === undefined || bytes === 0) return undefined;
+  const name = key.split(".").at(-1)!;
+  // A workload may store a property under another name.
+  const values = workload.properties?.includes(key)
+    ? Object.values(workload.options)
+    : [...protocols, workload].map(({ options }) => options[name]);
+  return values.includes(bytes) ? bytes : undefined;
 };

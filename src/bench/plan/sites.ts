@@ -2,6 +2,7 @@
 import { UsageError } from "../../sdk/core/errors.ts";
 import { excerpt, parseWhole, spelled } from "../../sdk/core/spelling.ts";
 import { didYouMean } from "../../sdk/text/did-you-mean.ts";
+import { ageOf } from "../result/topology-age.ts";
 import { builtIn, evenRttOf } from "./catalog.ts";
 import { someOf } from "./distances/measured.ts";
 import { readTopology, type TopologyFile } from "./distances/topology-file.ts";
@@ -36,12 +37,19 @@ export const siteList = (typed: string, sites: readonly string[] = []): string[]
 export const builtInWith = (names: readonly string[]): string | undefined =>
   [...Object.values(clouds).flat(), ...builtIn("topologies").keys()].find((topology) => {
     const { sites } = loadBuiltIn(topology);
-    return names.every((name) => sites.includes(name));
+    return names.every((name) => sites.includes(name) || sites.includes(name.toLowerCase()));
   });
 
 /** Suggests a site for a typo. Any single character is one edit away from any other, so it gets no suggestion. */
 export const similarSite = (typed: string, sites: readonly string[]): string =>
   typed.length > 1 ? didYouMean(typed, sites) : "";
+
+/** A cloud's regions have similar names. One with another number, or several other letters, may just be newer than the table. */
+const similarRegion = (typed: string, regions: readonly string[]): string => {
+  const number = typed.replaceAll(/\D/g, "");
+  const candidates = regions.filter((region) => number === "" || region.replaceAll(/\D/g, "") === number);
+  return didYouMean(typed, candidates, 1);
+};
 
 const refusal = (typed: string, why: string): UsageError =>
   new UsageError(`--sites ${excerpt(typed, 200)}: ${why}`).about("sites");
@@ -93,10 +101,13 @@ export const chosenSites = (typed: string, { name, sites }: TopologyFile): strin
     if (site !== undefined) return sites[site]!;
     if (each.includes("@"))
       throw refusal(typed, "only replicas are placed here; allowed: --topology NAME@A+B for clients");
-    const isBuiltIn = builtIn("topologies").has(name) || evenRttOf(name) !== undefined;
-    const hint = (isBuiltIn ? otherFlagHint(names) : "") || similarSite(each, sites);
-    const allowed = Object.values(clouds).flat().includes(name)
-      ? `the regions that paxbench list ${name} shows, or your own round trips with --topology FILE`
+    const table = name.split("@", 1)[0]!;
+    const isBuiltIn = builtIn("topologies").has(table) || evenRttOf(table) !== undefined;
+    const isCloud = Object.values(clouds).flat().includes(table);
+    const hint = (isBuiltIn ? otherFlagHint(names) : "") || (isCloud ? similarRegion : similarSite)(each, sites);
+    const year = ageOf(table)?.year;
+    const allowed = isCloud
+      ? `the regions that paxbench list ${table} shows, ${year ? `which were measured in ${year}, ` : ""}or your own round trips with --topology FILE`
       : someOf(sites, 30);
     throw refusal(typed, `topology ${name} has no site "${excerpt(each)}"${hint}; allowed: ${allowed}`);
   });

@@ -20,12 +20,12 @@ const lanRttMs = 0.427;
 const lanMbps = 1_000_000;
 
 /** A made-up topology has five sites, and grows if it needs more. */
-const evenFile = (spec: string, rttMs: number, count = 5): TopologyFile => {
+const evenFile = (spec: string, rttMs: number, count: number): TopologyFile => {
   if (!(rttMs >= 0.002 && rttMs <= inputLimits.roundTripMs))
     throw new UsageError(`--topology ${spec}: allowed: a round trip of 0.002 to ${inputLimits.roundTripMs} ms`).about(
       "topology",
     );
-  const even = evenTopology(count, rttMs);
+  const even = evenTopology(Math.max(5, count), rttMs);
   return {
     name: even.name,
     source: `made up: any two of five sites ${rttMs} ms apart; even-Nms takes any number`,
@@ -43,10 +43,10 @@ export interface Placement {
 /** Returns the built-in names, with `lan` first. */
 export const topologyNames = (): string[] => [lan, "even-20ms", ...builtIn("topologies").keys()];
 
-/** Loads a built-in topology other than `lan` by name, or a file. May throw a `UsageError`. */
-export const loadTopology = (spec: string, hints: Hints = noHints): TopologyFile => {
+/** Loads a built-in topology other than `lan` by name, or a file. An even one has at least `count` sites. May throw a `UsageError`. */
+export const loadTopology = (spec: string, hints: Hints = noHints, count = 0): TopologyFile => {
   const evenRttMs = evenRttOf(spec);
-  if (evenRttMs !== undefined) return evenFile(spec, evenRttMs);
+  if (evenRttMs !== undefined) return evenFile(spec, evenRttMs, count);
   const isUnknown = !existsSync(spec) && spelled(spec, topologyNames()) === undefined;
   if (isUnknown && siteList(spec).some((name) => builtInWith([name]) !== undefined))
     throw new UsageError(
@@ -68,13 +68,13 @@ export const splitAtClients = (spec: string): readonly [file: string, clients?: 
   return [file, named];
 };
 
-/** May throw a `UsageError`. */
-export const withClients = (spec: string, hints: Hints): TopologyFile => {
+/** Works like `loadTopology`, but also takes `NAME@A+B`. */
+export const withClients = (spec: string, hints: Hints, count = 0): TopologyFile => {
   const [file, named] = splitAtClients(spec);
-  if (named === undefined) return loadTopology(spec, hints);
+  if (named === undefined) return loadTopology(spec, hints, count);
   if (file.toLowerCase() === lan)
     throw new UsageError(`--topology ${spec}: ${lan} has no sites of its own; allowed: another topology before the @`);
-  const topology = loadTopology(file, hints);
+  const topology = loadTopology(file, hints, count);
   const { name, sites } = topology;
   const clients = siteList(named, sites).map((text) => {
     const site = replicaNamed(text, sites);
@@ -95,7 +95,7 @@ export const topologyFor = (spec: string, given: number | null, spares = 0, hint
     const replicas = given ?? 3;
     return { topology: { ...evenTopology(replicas + spares, lanRttMs), name: lan }, replicas };
   }
-  const file = withClients(spec, hints);
+  const file = withClients(spec, hints, (given ?? 1) + spares);
   const { name, sites, replicas: replicaSites = sites } = file;
   const replicas = given ?? Math.max(1, replicaSites.length - spares);
   const all = replicas + spares;
@@ -103,11 +103,6 @@ export const topologyFor = (spec: string, given: number | null, spares = 0, hint
     throw new UsageError(
       `--topology ${spec}: ${all} sites for replicas; allowed: ${maxReplicas}: choose them with --sites, or their number with --replicas`,
     ).about("topology", "replicas");
-  const evenRttMs = evenRttOf(spec);
-  if (all > replicaSites.length && evenRttMs !== undefined) {
-    const grown = evenFile(spec, evenRttMs, all);
-    return { topology: restricted(grown, grown.sites), replicas };
-  }
   if (all > replicaSites.length) {
     throw new UsageError(
       `--replicas ${replicas}${spares > 0 ? ` --spares ${spares}` : ""}: topology ${name} has ${replicaSites.length} sites for them, and a replica has one of its own`,

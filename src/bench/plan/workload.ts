@@ -1,10 +1,10 @@
 /** Loads a plan's workload and resolves its options. Options override typed properties, which override a file's. */
-import { statSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { didYouMean } from "../../sdk/text/did-you-mean.ts";
 import { UsageError } from "../../sdk/core/errors.ts";
-import type { OptionValue } from "../../sdk/core/option.ts";
-import { excerpt, folded, punctuationHint } from "../../sdk/core/spelling.ts";
+import { allowedInsteadOf, type OptionValue } from "../../sdk/core/option.ts";
+import { excerpt, folded } from "../../sdk/core/spelling.ts";
 import type { Properties, Workload } from "../../sdk/core/workload.ts";
 import { builtInPlugin, listPlugins, loadWorkload, resolvePlugin } from "../../hosts/plugins/modules.ts";
 import { checkWorkload, fileDigests, withPaths } from "../../hosts/plugins/option-files.ts";
@@ -52,7 +52,7 @@ export const workloadOf = async (
 
 /** A properties file is recognized by an assignment on its first line that is not a comment. */
 const isPropertiesFile = (path: string): boolean => {
-  if (/\.[cm]?[jt]s$/.test(path) || statSync(path, { throwIfNoEntry: false })?.isFile() !== true) return false;
+  if (/\.[cm]?[jt]s$/.test(path) || !existsSync(path) || !statSync(path).isFile()) return false;
   const first = readTyped(path)
     .split("\n")
     .find((line) => /^\s*[^\s#!/]/.test(line));
@@ -105,9 +105,7 @@ const valuesOf = (given: readonly Property[], { options, unused }: Properties<ob
     if (option === undefined) notice(`${location}: ${name} is not used, because ${unused[folded(name)]!}`);
     else if (value !== undefined) values[folded(name)] = value;
     else
-      throw new UsageError(
-        `${location}: ${name}=${excerpt(text, 60)}: allowed: ${option.allowed}${punctuationHint(text)}`,
-      ).about(name);
+      throw new UsageError(`${location}: ${name}=${excerpt(text, 60)}: ${allowedInsteadOf(text, option)}`).about(name);
   }
   return values;
 };

@@ -15,7 +15,8 @@ export interface List {
 }
 
 /** A part with a leading zero, as in 0,02 or 10,000, belongs to one number. */
-export const isList = (text: string): boolean => /,|\d[a-zµ%]* ?\.\. ?[\d.]/.test(text) && !/,0\d|=/.test(text);
+export const isList = (text: string): boolean =>
+  /,|\d(?:[a-zµ%]*|(?:[KMG]i)?B) ?\.\. ?[\d.]/.test(text) && !/,0\d|=/.test(text);
 
 /** Commas also separate the sites of one placement, so several placements need plus signs. */
 const isSeveral = ({ key, text }: List): boolean =>

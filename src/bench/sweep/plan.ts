@@ -7,7 +7,7 @@ import { withoutNotices } from "../../sdk/text/notices.ts";
 import { shardText, type Shard } from "../../sdk/text/shard.ts";
 import type { Job } from "../run/job.ts";
 import { planOf } from "../plan/plan.ts";
-import { faultDelayOf, runsOf, takesAsName, type Plan } from "../plan/planned.ts";
+import { bytesTaken, faultDelayOf, runsOf, takesAsName, type Plan } from "../plan/planned.ts";
 import { lan, runDefaults, UnknownOption, withFittingDefaults, withNeededFlags, type RunFlags } from "../plan/flags.ts";
 import { harnessName, hasOption } from "../plan/precedence.ts";
 import { readByOf } from "../plan/read-by.ts";
@@ -34,6 +34,7 @@ import {
   type SweepFlags,
   type Timers,
 } from "./overrides.ts";
+import { refuseSizesAtFixedSites } from "./fixed-sites.ts";
 import { remedyFor } from "./remedy.ts";
 
 /** One combination of the varied values. */
@@ -132,6 +133,7 @@ const sweepWith = async (given: SweepFlags, loaded: PlanFile | null, cwd: string
   const fitting = file && withoutTyped(await withoutAbsent(file, whole, cwd), options, given.flags, modules);
   const all = merged(given, fitting, typedAxes);
   refuseHiddenAxes({ ...all, axes: all.axes.filter(isOption) }, modules);
+  if (given.flags.sites !== undefined) refuseSizesAtFixedSites(all);
   const timers = fitting && options.some((key) => scaleKeys.includes(key)) && timersIn(fitting, all, options, modules);
   const axes = all.axes.filter(({ key }) => key !== "protocol");
   const explicit = new Set([...given.typed, ...Object.keys(file?.run ?? {})]);
@@ -216,7 +218,9 @@ const variedOf = ({ flags, varied, texts }: PointFlags, plan: Plan, typedAxes: r
     if (time !== undefined) return plan.harness[time];
     if (takesAsName(plan, key, text)) return text === String(varied[key]) ? varied[key]! : text;
     const isInPlan = !typedAxes.some((axis) => axis.key === key);
-    return isInPlan && /^(?:true|false)$/i.test(text) ? text.toLowerCase() : varied[key]!;
+    return isInPlan && /^(?:true|false)$/i.test(text)
+      ? text.toLowerCase()
+      : (bytesTaken(plan, key, text) ?? varied[key]!);
   };
   return Object.fromEntries(Object.entries(texts).map(([key, text]) => [key, shown(labelOf(key, text))]));
 };

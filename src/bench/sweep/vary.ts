@@ -97,7 +97,7 @@ export const valuesOf = (parts: readonly string[]): readonly string[] | string =
   return twice === undefined ? values : `${twice} is given twice`;
 };
 
-const bound = String.raw`(\d{1,15}(?:\.\d{0,9}\d)?|\.\d{1,9}) ?([a-zµ%]*)`;
+const bound = String.raw`(\d{1,15}(?:\.\d{0,9}\d)?|\.\d{1,9}) ?([a-zµ%]*|(?:[KMG]i)?B)`;
 const rangeSyntax = new RegExp(String.raw`^${bound} ?\.\. ?${bound}(?: ?: ?${bound})?$`);
 
 /** Expands `FROM..TO` or `FROM..TO:STEP`. Returns null if the text is not a range, and a message if it is a bad one. */

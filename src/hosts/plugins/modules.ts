@@ -216,9 +216,8 @@ export const packageInPlaceOf = (kind: PluginKind, name: string, cwd: string): s
 
 export const fileAt = (kind: ModuleKind, spec: string, cwd: string): string => {
   const path = spec.startsWith("file:") ? pathOf(kind, spec) : resolve(cwd, spec);
-  const stats = statSync(path, { throwIfNoEntry: false });
-  if (stats === undefined) throw new UsageError(`no ${kind} at ${spec}: there is no such file or folder`).about(kind);
-  if (!stats.isDirectory()) return path;
+  if (!existsSync(path)) throw new UsageError(`no ${kind} at ${spec}: there is no such file or folder`).about(kind);
+  if (!statSync(path).isDirectory()) return path;
   const entries = [declaredEntry(path), "index.ts", "index.js"].filter((entry) => entry !== undefined);
   const entry = entries.map((name) => join(path, name)).find((file) => existsSync(file));
   if (entry === undefined)

@@ -109,6 +109,21 @@ export const milliseconds = (value: number, min: number, max: number, doc: strin
 
 export const mebibyte = 2 ** 20;
 
+const sizeUnits: Readonly<Record<string, number>> = { b: 1, kib: 2 ** 10, mib: mebibyte, gib: 2 ** 30 };
+
+/** Returns the bytes of a size with a unit, such as "4KiB". It rejects "4KB", which may mean 4,000 bytes or 4,096. */
+export const parseSize = (text: string): number | undefined => {
+  const [, digits = "", unit = ""] = /^(.*\d)\s*((?:[kmg]i)?b)$/.exec(text.trim().toLowerCase()) ?? [];
+  const count = punctuationHint(digits) === "" ? parseNumber(digits) : undefined;
+  return count === undefined ? undefined : count * sizeUnits[unit]!;
+};
+
+/** Declares a number of bytes. Users may type 4096 as `4KiB`. */
+export const byteSize = (value: number, min: number, max: number, doc: string): Option<number> => ({
+  ...wholeNumber(value, min, max, doc),
+  parse: (text) => parseWhole(String(parseWhole(text) ?? parseSize(text)), min, max),
+});
+
 /** Declares a size. The value is in MiB: multiply it by `mebibyte` to get bytes. */
 export const mebibytes = (value: number, min: number, max: number, doc: string): Option<number> => ({
   ...number(value, min, max, doc),
@@ -154,6 +169,14 @@ export const parseSettings = (set: readonly string[]): Map<string, string> => {
   return settings;
 };
 
+/** Returns the end of the refusal of `text`. It suggests a percentage or a binary unit if the option accepts that. */
+export const allowedInsteadOf = (text: string, option: Option): string => {
+  const binary = text.replace(/(?<=\d) ?([kmg])[ib]?$/i, (_, prefix: string) => `${prefix.toUpperCase()}iB`);
+  const meant = parseNumber(text) === undefined ? binary : `${text}%`;
+  const hint = option.parse(meant) === undefined ? "" : ` (did you mean ${meant}?)`;
+  return `allowed: ${option.allowed}${punctuationHint(text) || hint}`;
+};
+
 /**
  * Returns each option's value from `given`, or else its default. The value of a file option is the file's name. Throws
  * a `UsageError` that names the option and what is allowed.
@@ -166,9 +189,7 @@ export const parseOptions = <O>(owner: string, options: Options<O>, given: Reado
     const text = given.get(name);
     const value = text === undefined ? option.default : option.parse(text);
     if (value === undefined)
-      throw new UsageError(`${owner}: ${name}=${text}: allowed: ${option.allowed}${punctuationHint(text!)}`).about(
-        `${owner}.${name}`,
-      );
+      throw new UsageError(`${owner}: ${name}=${text}: ${allowedInsteadOf(text!, option)}`).about(`${owner}.${name}`);
     values[name] = value;
   }
   return values as O;

@@ -10,7 +10,7 @@ import {
   type Micros,
   type ReplicaId,
 } from "../core/ids.ts";
-import { mebibyte, wholeNumber } from "../core/option.ts";
+import { byteSize, mebibyte } from "../core/option.ts";
 import type { Env, Outbox } from "../core/protocol.ts";
 import { SendWindow } from "./send-window.ts";
 
@@ -57,7 +57,7 @@ export interface PlacedState {
 /** Spread these into a protocol's options. */
 export const snapshotOptions = {
   snapshotPart: {
-    ...wholeNumber(65_536, 16, 16 * mebibyte, "bytes of a snapshot that travel in one message"),
+    ...byteSize(65_536, 16, 16 * mebibyte, "bytes of a snapshot that travel in one message"),
     tries: [64, 256],
   },
 };

@@ -1,7 +1,7 @@
 /**
  * Returns " (did you mean raft?)" if `word` is close to one of `names`, begins one or ends a few, and otherwise "".
  */
-export const didYouMean = (word: string, names: readonly string[]): string => {
+export const didYouMean = (word: string, names: readonly string[], maxEdits = Infinity): string => {
   const typed = word.slice(0, 100).toLowerCase();
   if (typed !== "" && names.includes(`${word}s`)) return ` (did you mean ${word}s?)`;
   // The word may name a family. The shortest member is last, because the user would have typed a few more letters.
@@ -12,7 +12,7 @@ export const didYouMean = (word: string, names: readonly string[]): string => {
     typed.length > 1 && name.startsWith(typed) ? 1 : editDistance(typed, name.toLowerCase()),
   );
   const least = Math.min(...distances);
-  return least <= Math.max(1, typed.length / 3) && typed !== ""
+  return least <= Math.min(maxEdits, Math.max(1, typed.length / 3)) && typed !== ""
     ? ` (did you mean ${names[distances.indexOf(least)]!}?)`
     : "";
 };

@@ -41,7 +41,11 @@ describe("a mistake is told in one line that says what, where, and what is allow
       /^unknown protocol "nope": allowed: abd, atlas, .*, a path or a package$/,
     ],
     ["unknown workload", { workload: "nope" }, /^unknown workload "nope": allowed: bank, conflict/],
-    ["conflict above 1", { conflict: "1.5" }, /^--conflict 1\.5: allowed: a number in 0\.\.1$/],
+    [
+      "conflict above 1",
+      { conflict: "1.5" },
+      /^--conflict 1\.5: allowed: a number in 0\.\.1 \(did you mean 1\.5%\?\)$/,
+    ],
     ["conflict not a number", { conflict: "much" }, /^--conflict much: allowed/],
     ["no conflict", { conflict: "" }, /^--conflict : allowed/],
     ["0 replicas", { replicas: "0" }, /^--replicas 0: allowed: a whole number in 1\.\.31$/],

@@ -33,6 +33,8 @@ test("the replicas stand at the named sites of a user's matrix, in that order", 
 test.each([
   [{ topology: "even-50ms" }, 5, 50],
   [{ topology: "even-0.5ms", replicas: "7" }, 7, 0.5],
+  [{ topology: "even-10ms@A+B+C", replicas: "7" }, 7, 10],
+  [{ topology: "even-10ms@A+S6", replicas: "9" }, 9, 10],
   [{ topology: "even-50ms@E", sites: "A,B" }, 2, 50],
 ])("%j has %i replicas, %d ms apart", async (flags, replicas, ms) => {
   const plan = await planFor(flags);
@@ -77,6 +79,9 @@ test.each<[Partial<RunFlags>, RegExp]>([
   [{ sites: "us-east1,eu-west-1,eu-west-2" }, /us-east1 one of GCP \(did you mean us-east-1\?\)/],
   [{ sites: "Paris,Rome" }, /not regions of AWS, GCP or Azure; allowed: .*paxbench list.* --topology NAME\|FILE$/],
   [{ sites: "OR,JP,VA" }, /did you mean --topology epaxos/],
+  [{ sites: "us-west2,us-south1,us-east4" }, /no site "us-south1"; allowed: .* measured in 2019/],
+  [{ sites: "us-west2,europe-west9" }, /no site "europe-west9"; allowed: .* measured in 2019/],
+  [{ sites: three, topology: "lan-10gbps@S7" }, /did you mean --topology fantoch-aws-19/],
   [{ sites: "5" }, /did you mean --replicas 5\?/],
   [{ sites: "us-east-1,,eu-west-1" }, /has no site ""/],
   [{ sites: three, scenario: "down@us-west-1" }, /no replica is there; allowed: us-east-1, /],
@@ -104,6 +109,19 @@ const plansOf = async (plan: string | undefined, typed: Partial<RunFlags>, vary:
 };
 
 describe("in a sweep", () => {
+  test.each([
+    [{ sites: three }, [3, 5], 3],
+    [{ sites: "A,B,C,D,E", topology: "even-10ms" }, [3, 5, 7], 5],
+    [{ sites: "A,B,C", topology: "even-10ms@E", spares: "1" }, [3, 5], 1],
+  ])("the refusal of %j with %j replicas shows flags that work", async (flags, sizes, clients) => {
+    const refusal = await plansOf(undefined, { ...flags, replicas: sizes.join() }).then(() => "", String);
+    const [, sites, topology] = /allowed: --sites (\S+) .* --topology (\S+)/.exec(refusal.replaceAll("'", ""))!;
+    const plans = await plansOf(undefined, { ...flags, sites, topology });
+    expect(plans.map((plan) => [plan.replicas, plan.topology!.clients!.length])).toEqual(
+      sizes.map((size) => [size, clients]),
+    );
+  });
+
   test("the sites can vary, and a plan file can list them", async () => {
     const varied = await plansOf(undefined, { topology: "even-20ms" }, ["sites=A+B+C,E+D+A"]);
     expect(varied.map(({ sites }) => sites.join(""))).toEqual(["ABC", "EDA"]);

@@ -24,6 +24,33 @@ test.each<[Partial<RunFlags>, string, Partial<RunFlags>?]>([
   expect(await planned({ ...others, ...list })).toEqual(await planned(others, { vary: [vary] }));
 });
 
+test("a list may be longer than the name of a file", async () => {
+  const names = Array.from({ length: 30 }, (_, index) => `even-${index + 1}ms`);
+  expect((await planned({ topology: names.join() })).points).toHaveLength(30);
+  await expect(planned({ workload: names.join() })).rejects.toThrow("unknown workload");
+});
+
+test.each([
+  ["valueBytes=16,4KiB,0.5 MiB", "conflict", [16, 4096, 524_288]],
+  ["valueBytes=1KiB..2KiB", "zipf", [1024, 2048]],
+  ["fieldlength=16B,1kib", "ycsb", [16, 1024]],
+  ["keep=1MiB,2MiB", "conflict", ["1MiB", "2MiB"]],
+])("%s with the workload %s is stored as %j", async (setting, workload, values) => {
+  const { points } = await planned({ protocol: ["raft"], workload, set: [setting] });
+  expect(points.flatMap(({ varied }) => Object.values(varied))).toEqual(values);
+});
+
+test.each([
+  ["valueBytes=4KB", /did you mean 4KiB/],
+  ["valueBytes=2MB", /1048576$/],
+  ["valueBytes=0.1KiB", /1048576$/],
+  ["valueBytes=4096,4KiB", /given twice/],
+  ["reads=20", /did you mean 20%/],
+  ["reads=200", /0\.\.1$/],
+])("the refusal of %s matches %s", async (vary, message) => {
+  await expect(planned({}, { vary: [vary] })).rejects.toThrow(message);
+});
+
 test("a list replaces the axis of a plan", async () => {
   const { axes } = await planned({ protocol: ["raft"], conflict: "0,1" }, { plan: "conflict-rate" });
   expect(axes).toEqual([{ key: "conflict", texts: ["0", "1"] }]);

@@ -26,7 +26,8 @@ describe("parseOptions", () => {
 
   test.each([
     ["count", ["0", "11", "1.5", "-1", "", "1 0", "x"], "a whole number in 1..10"],
-    ["chance", ["1.01", "-0.1", "", " ", "NaN", "half"], "a number in 0..1"],
+    ["chance", ["1.01"], "a number in 0..1 (did you mean 1.01%?)"],
+    ["chance", ["101", "-0.1", "", " ", "NaN", "half"], "a number in 0..1"],
     ["delay", ["0", "60001", "10us"], "milliseconds, a whole number in 1..60000"],
     ["loud", ["maybe", "1", ""], "true or false"],
   ])("%s: %j are refused, with what is allowed", (name, texts, allowed) => {
