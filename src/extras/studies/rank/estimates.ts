@@ -59,7 +59,8 @@ export class Estimates {
 
   /** `lost` is the first replica of the lost region. */
   #formsOf(entrant: Entrant, lost: number, leader: number): Forms {
-    const [{ use, protocol }, index] = [entrant, (lost + 1) * this.#regions.length + leader];
+    const { use, protocol } = entrant;
+    const index = (lost + 1) * this.#regions.length + leader;
     if (!this.#forms.has(entrant)) this.#forms.set(entrant, []);
     return (this.#forms.get(entrant)![index] ??= this.#viewsOf(spreadOf(this.plan, use), lost, leader).map(
       ({ trip, distances }) => ({ trip, form: protocol.closedForm!(distances, use.options) }),

@@ -4,11 +4,12 @@ import type { Plan } from "../../../bench/plan/planned.ts";
 import type { SiteChoice } from "../../../bench/plan/site-choice.ts";
 import type { RunResult } from "../../../bench/result/result.ts";
 import { distinct } from "../../../report/list.ts";
-import { advisedRows } from "./advice.ts";
 import { type Candidate, candidatesOf } from "./candidates.ts";
 import { constants } from "./constants.ts";
 import { Findings } from "./findings.ts";
+import { groupsOf } from "./groups.ts";
 import { preferred } from "./preference.ts";
+import { recommend } from "./recommend.ts";
 import { worstLosses } from "./region-loss.ts";
 import { fastestFirst, type RankedKind, type RankedRow, type Statistic } from "./row.ts";
 import { countOf, type Progress } from "./search.ts";
@@ -102,7 +103,8 @@ async function settle(
     }
     const simulated = candidates.filter((one) => simulations.results.has(one));
     const all = new Map(simulated.map((one) => [findings.rowOf(one), one]));
-    const advised = advisedRows([...all.keys()].sort(fastestFirst(goal.by)), goal.by).map((row) => all.get(row)!);
+    const lines = groupsOf([...all.keys()].sort(fastestFirst(goal.by)), goal.by);
+    const advised = recommend(lines).flatMap(({ group }) => group.rows.map((row) => all.get(row)!));
     const open = distinct([
       ...[...promising, ...advised].filter((one) => findings.rowOf(one).target === "open"),
       ...advised.filter((one) => findings.rowOf(one).atMost !== undefined),

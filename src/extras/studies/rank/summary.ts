@@ -1,5 +1,6 @@
 /** Formats the terminal output of `rank`. */
 import type { Ranking } from "./rank.ts";
+import { bestOf, recommend } from "./recommend.ts";
 import { hasNoReply } from "./row.ts";
 import { distinct } from "../../../report/list.ts";
 import { nonDefaultOf } from "../../../bench/run/terms.ts";
@@ -11,7 +12,7 @@ import { virtualTime } from "../../../report/series/simulated.ts";
 import { plural } from "../../../report/text.ts";
 import { limitCell, limitTitle } from "../../../report/terminal/columns.ts";
 import { placementLines } from "../../../report/terminal/placement.ts";
-import { adviceOn, bestOf, describe, inList, regionsIn } from "./advice.ts";
+import { adviceOn, describe, inList, regionsIn } from "./advice.ts";
 import { differClearly, disagrees, groupsOf, targetCell, type Group } from "./groups.ts";
 import { violations, warnings } from "../../../report/terminal/summary.ts";
 import { figure, table, whole } from "../../../report/terminal/table.ts";
@@ -30,15 +31,12 @@ export const rankSummary = (
   const [isChosen, isBrief] = [placements !== null, form === "brief"];
   const namesPlacement = namesPlacements(ranking);
   const failures = violations(results);
-  const advised = isComplete && failures.length === 0 ? adviceOn(groups, { by, namesPlacement }) : [];
-  const advice = advised.map(([text]) => text);
-  const shown = isBrief
-    ? bestLines(
-        groups,
-        advised.flatMap(([, group]) => group ?? []),
-      )
-    : groups;
-  const replay = isChosen && !isBrief ? advised[0]?.[1]?.row.replay : undefined;
+  const isSound = isComplete && failures.length === 0;
+  const recommended = isSound ? recommend(groups) : [];
+  const advice = isSound ? adviceOn(recommended, { by, namesPlacement }) : [];
+  const advised = recommended.map(({ group }) => group);
+  const shown = isBrief ? bestLines(groups, advised) : groups;
+  const replay = isChosen && !isBrief ? advised[0]?.row.replay : undefined;
   const omitted = groups.length - shown.length;
   const { drawn, abbreviations } = fittedTable(plan, ranking, shown, width);
   const notes = [

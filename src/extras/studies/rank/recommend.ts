@@ -1,0 +1,89 @@
+/** Decides which lines of a ranking are recommended, and why. `advice.ts` puts that into words. */
+import { isClearlyBelow, type Group } from "./groups.ts";
+import { areLevel, preferred } from "./preference.ts";
+import { hasNoReply, toleratesRegionLoss } from "./row.ts";
+
+/** The figures that a low score can hide, in the order in which they are looked at. */
+const tradeOffs = ["mean", "write", "p99", "slowest"] as const;
+export type TradeOff = (typeof tradeOffs)[number];
+
+type FirstReason = "fastest" | "targetAfterLoss" | "nearestToTarget";
+type SecondReason =
+  | "linearizable"
+  | "fasterUntilLoss"
+  | "survivesLoss"
+  | "moreFailures"
+  | "otherSize"
+  | TradeOff
+  | "otherProtocol"
+  | "nextBest";
+
+export interface Recommendation {
+  readonly group: Group;
+  readonly reason: FirstReason | SecondReason;
+  /** This is true if lines above it were passed over, because their lead is too small to count. */
+  readonly passesOverFaster?: boolean;
+}
+
+export const bestOf = (groups: readonly Group[]): Group | undefined => preferred(groups, ({ row }) => row.prospect);
+
+export const readsLocally = ({ row }: Group): boolean => row.readBy === "local" && row.theory.read !== null;
+
+/** Returns the preferred line and then its most useful alternative, as far as they exist. `lines` are sorted fastest first. */
+export function recommend(lines: readonly Group[]): Recommendation[] {
+  const answered = lines.filter(({ row }) => !hasNoReply(row)).map(narrowed);
+  // A closed form may be too optimistic, so it is never recommended over a simulation.
+  const hasRuns = lines.some(({ row }) => row.wasSimulated);
+  const comparable = answered.filter(({ row }) => row.wasSimulated === hasRuns);
+  const best = bestOf(comparable);
+  if (best === undefined) return [];
+  if (best.row.prospect.target !== "met") return [{ group: best, reason: "nearestToTarget" }];
+  const isOther = (group: Group): boolean => group !== best && group.row.prospect.target === "met";
+  const others = comparable.filter(isOther);
+  const amongOthers = (group: Group, reason: Recommendation["reason"]): Recommendation => ({
+    group,
+    reason,
+    passesOverFaster: fasterThan(group, others).length === 0 && others.some(({ place }) => place < group.place),
+  });
+  const first = amongOthers(best, fasterThan(best, others).length > 0 ? "targetAfterLoss" : "fastest");
+  const linearizable = others.filter((group) => !readsLocally(group));
+  if (readsLocally(best)) {
+    const group = bestOf(linearizable);
+    return group ? [first, { group, reason: "linearizable" }] : [first];
+  }
+  for (const [reason, group] of alternatives(best, linearizable)) if (group) return [first, { group, reason }];
+  const next = bestOf(others) ?? bestOf(answered.filter(isOther));
+  return next ? [first, amongOthers(next, "nextBest")] : [first];
+}
+
+/** Yields the reasons for an alternative, the most useful first, each with the best line to which it applies. */
+function* alternatives(best: Group, others: readonly Group[]): Generator<[SecondReason, Group | undefined]> {
+  const { toleratedFailures, placement } = best.row;
+  const bestWith = (applies: (row: Group["row"]) => boolean) => bestOf(others.filter(({ row }) => applies(row)));
+  yield ["fasterUntilLoss", bestOf(fasterThan(best, others))];
+  yield ["survivesLoss", bestWith((row) => toleratesRegionLoss(row) && !toleratesRegionLoss(best.row))];
+  yield ["moreFailures", bestWith((row) => (row.toleratedFailures ?? -1) > (toleratedFailures ?? Infinity))];
+  yield ["otherSize", bestWith((row) => row.placement.length !== placement.length)];
+  for (const name of tradeOffs) {
+    const better = others.filter(({ figures }) => isClearlyBelow(figures[name], best.figures[name]));
+    yield [name, preferred(better, ({ row, figures }) => ({ ...row.prospect, score: figures[name]! }))];
+  }
+  yield ["otherProtocol", bestOf(others.flatMap((group) => withoutProtocols(group, best.protocols)))];
+}
+
+/** Each advised row is simulated without each region, so the advice names only one leader and one kind of read. */
+function narrowed(group: Group): Group {
+  const { leader, readBy } = group.row;
+  const rows = group.rows.filter((row) => row.leader === leader && row.readBy === readBy);
+  return { ...group, rows, leaders: leader === null ? [] : [leader], kinds: [readBy] };
+}
+
+function withoutProtocols(group: Group, names: readonly string[]): Group[] {
+  const protocols = group.protocols.filter((name) => !names.includes(name));
+  const rows = group.rows.filter(({ protocol }) => protocols.includes(protocol));
+  return protocols.length === 0 ? [] : [{ ...group, protocols, rows }];
+}
+
+/** Only a row that misses the target after a loss can be clearly faster than the preferred one. */
+const fasterThan = ({ row: { prospect } }: Group, others: readonly Group[]): Group[] =>
+  others.filter(({ row }) => row.prospect.score < prospect.score && !areLevel(row.prospect.score, prospect.score));
