@@ -62,6 +62,8 @@ function sentenceFor({ group, reason }: Recommendation, best: Group, wording: Wo
       return `If the target need not hold after a failure, choose ${choice}${price}.`;
     case "survivesLoss":
       return `To survive the loss of any region, choose ${choice}.`;
+    case "smallest":
+      return `For the smallest cluster that does about as well (${plural(row.placement.length, "replica")}), choose ${choice}${price}.`;
     case "moreFailures":
       return `To tolerate ${plural(row.toleratedFailures!, "failure")}, choose ${choice}.`;
     case "otherSize":

@@ -7,10 +7,20 @@ import type { Latency } from "./row.ts";
 
 const { samples, rounds, largestRatio, shortestMs, shortestInFailoverMs } = constants;
 
+/**
+ * After the loss of a region, the new leader may be at a site that was slow before. A write there may take only the round trip
+ * to the nearest replica, and a read no time at all.
+ */
+function fastestAfterLoss({ topology, replicas, readBy }: Plan): number {
+  const trips = topology!.rttMs.slice(0, replicas).flatMap((row, from) => row.slice(0, from));
+  return readBy === "log" ? Math.min(...trips) : shortestMs;
+}
+
 /** `share` scales the samples. It changes only flags of `run`, so the replay repeats it. */
 export function withLengthFor(plan: Plan, { bySite, write }: Latency, share: number): Plan {
   const means = Object.values(bySite).map((ms) => Math.max(shortestMs, ms));
-  const [fastest, slowest] = [Math.min(...means), Math.max(...means)];
+  const slowest = Math.max(...means);
+  const fastest = Math.min(...means, plan.scenario ? fastestAfterLoss(plan) : Infinity);
   const hasOwnPause = plan.typed.set.some((setting) => /^\s*(?:\w+\.)?think\s*=/.test(setting));
   const cycle = Math.max(slowest / largestRatio, (write ?? 0) / 100, plan.scenario ? shortestInFailoverMs : 0);
   // A pause would decide a bound on throughput or on a count.

@@ -24,6 +24,13 @@ export interface Prospect {
 
 export const areLevel = (a: number, b: number): boolean => a === b || Math.min(a, b) > (1 - notable) * Math.max(a, b);
 
+/** Returns true if `one` is not clearly worse than `other`, with all regions up or after the loss of one. */
+export const isAsGood = (one: Prospect, other: Prospect): boolean =>
+  (["score", "afterLoss"] as const).every((name) => one[name] < other[name] || areLevel(one[name], other[name])) &&
+  (["target", "targetAfterLoss"] as const).every(
+    (name) => verdicts.indexOf(one[name]) <= verdicts.indexOf(other[name]),
+  );
+
 /** Each step keeps the choices with the lowest cost, and those that are level with them if it says so. */
 const steps: readonly (readonly [cost: (one: Prospect) => number, hasMargin: boolean])[] = [
   [({ target }) => verdicts.indexOf(target), false],

@@ -24,6 +24,8 @@ export interface Ranking {
   readonly placements: number | null;
   /** These include the runs without a region, which have a scenario. */
   readonly results: readonly RunResult[];
+  /** The regions among which replicas were placed. This is absent if the topology is made up. */
+  readonly choice?: SiteChoice | undefined;
   /** False if the simulations ended early. */
   readonly isComplete: boolean;
 }
@@ -63,7 +65,14 @@ export async function rank(
     .map((one) => ({ ...findings.rowOf(one), ...(isChosen && { replay: simulations.replayOf(one) }) }))
     .sort(fastestFirst(by));
   const placements = isChosen ? plans.reduce((sum, plan) => sum + (choice ? countOf(choice, plan) : 1), 0) : null;
-  return { rows, by, placements, results: [...simulations.results.values()], isComplete: simulations.isComplete };
+  return {
+    rows,
+    by,
+    placements,
+    results: [...simulations.results.values()],
+    choice,
+    isComplete: simulations.isComplete,
+  };
 }
 
 /**

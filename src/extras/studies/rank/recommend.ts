@@ -1,6 +1,6 @@
 /** Decides which lines of a ranking are recommended, and why. `advice.ts` puts that into words. */
 import { isClearlyBelow, type Group } from "./groups.ts";
-import { areLevel, preferred } from "./preference.ts";
+import { areLevel, isAsGood, preferred } from "./preference.ts";
 import { hasNoReply, toleratesRegionLoss } from "./row.ts";
 
 /** The figures that a low score can hide, in the order in which they are looked at. */
@@ -12,6 +12,7 @@ type SecondReason =
   | "linearizable"
   | "fasterUntilLoss"
   | "survivesLoss"
+  | "smallest"
   | "moreFailures"
   | "otherSize"
   | TradeOff
@@ -62,6 +63,11 @@ function* alternatives(best: Group, others: readonly Group[]): Generator<[Second
   const bestWith = (applies: (row: Group["row"]) => boolean) => bestOf(others.filter(({ row }) => applies(row)));
   yield ["fasterUntilLoss", bestOf(fasterThan(best, others))];
   yield ["survivesLoss", bestWith((row) => toleratesRegionLoss(row) && !toleratesRegionLoss(best.row))];
+  const smaller = others.filter(
+    ({ row }) => row.placement.length < placement.length && isAsGood(row.prospect, best.row.prospect),
+  );
+  const fewest = Math.min(...smaller.map(({ row }) => row.placement.length));
+  yield ["smallest", bestOf(smaller.filter(({ row }) => row.placement.length === fewest))];
   yield ["moreFailures", bestWith((row) => (row.toleratedFailures ?? -1) > (toleratedFailures ?? Infinity))];
   yield ["otherSize", bestWith((row) => row.placement.length !== placement.length)];
   for (const name of tradeOffs) {

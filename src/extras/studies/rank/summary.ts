@@ -1,6 +1,7 @@
 /** Formats the terminal output of `rank`. */
 import type { Ranking } from "./rank.ts";
 import { bestOf, recommend } from "./recommend.ts";
+import { caveatsOn } from "./caveats.ts";
 import { hasNoReply } from "./row.ts";
 import { distinct } from "../../../report/list.ts";
 import { nonDefaultOf } from "../../../bench/run/terms.ts";
@@ -52,6 +53,7 @@ export const rankSummary = (
       ? [`${omitted === 0 ? "" : `${plural(omitted, "further line")} and `}replay commands: --verbose or --json`]
       : []),
   ];
+  const caveats = caveatsOn(plans, ranking, advised);
   const parts = [
     prose(heading(plans, ranking).join("\n"), width),
     drawn,
@@ -59,7 +61,7 @@ export const rankSummary = (
     ...warnings(results.filter(({ scenario }) => !scenario)),
     ...failures,
     ...(replay ? [`This replays the first advice, and --json has the command of every row:\n${replay}`] : []),
-    ...(advice.length === 0 ? [] : [prose(advice.join("\n"), width)]),
+    ...[caveats, advice].flatMap((lines) => (lines.length === 0 ? [] : prose(lines.join("\n"), width))),
   ];
   return { text: parts.join("\n\n"), advice };
 };

@@ -321,3 +321,40 @@ test("the replicas of a region are as near as in lan, and a scenario's steps rea
     '["cut",1,2]',
   ]);
 });
+
+test("the second advice is the smallest cluster that is as good, also after the loss of a region", async () => {
+  const flags = { sites: "eu-west-1,eu-west-2,eu-central-1", replicas: "2,3,5,7,9" };
+  const { advice } = await ranked(flags, "mean", "none");
+  expect(advice[0]).toContain("tolerating 4 failures");
+  expect(advice[1]).toMatch(/^For the smallest cluster .*\(3 replicas\)/);
+});
+
+const textOf = async (flags: Partial<RunFlags>) => (await ranked(flags, "mean", "none")).text;
+
+test("the protocols that were not tried are named", async () => {
+  const topology = "epaxos5-aws-2020";
+  expect(await textOf({ topology, protocol: ["all"] })).toContain(
+    "Not tried: pbft, swiftpaxos and tempo. Use -p every",
+  );
+  expect(await textOf({ topology, protocol: ["every"] })).not.toContain("Not tried");
+});
+
+test("near sites are pointed out, until they have one name", async () => {
+  const topology = onLine(0, 0.2, 80);
+  expect(await textOf({ topology })).toMatch(/separate regions: A and B .* --sites A,A,C$/m);
+  expect(await textOf({ topology, sites: "A,A,C" })).not.toContain("separate regions");
+  expect(await textOf({ topology: onLine(0, 6, 80) })).not.toContain("separate regions");
+});
+
+test("two near sites make a bounded number of requests once their distant leader is lost", simulation, async () => {
+  const { results } = await ranked({
+    topology: fileOf([
+      [0, 0.2, 80],
+      [0.2, 0, 80],
+      [80, 80, 0],
+    ]),
+    threshold: ["response.p99<200ms"],
+  });
+  expect(results.some(({ replay }) => replay.includes("--leader C") && replay.includes("down@C"))).toBe(true);
+  expect(Math.max(...results.map(({ completed }) => completed))).toBeLessThan(100_000);
+});

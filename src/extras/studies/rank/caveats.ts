@@ -1,0 +1,49 @@
+/** Says what the advice of a ranking does not cover. */
+import type { Plan } from "../../../bench/plan/planned.ts";
+import { protocolSets } from "../../../hosts/plugins/protocol-sets.ts";
+import { list } from "../../../report/findings/words.ts";
+import { distinct } from "../../../report/list.ts";
+import { figure } from "../../../report/terminal/table.ts";
+import { quoted } from "../../../sdk/text/shell.ts";
+import { inList } from "./advice.ts";
+import { constants } from "./constants.ts";
+import type { Group } from "./groups.ts";
+import type { Ranking } from "./rank.ts";
+
+export const caveatsOn = (plans: readonly Plan[], ranking: Ranking, advised: readonly Group[]): string[] => [
+  ...untried(plans, ranking),
+  ...nearSites(ranking, advised),
+];
+
+function untried(plans: readonly Plan[], { rows, isComplete }: Ranking): string[] {
+  const asked = plans.flatMap(({ protocols }) => protocols);
+  const omitted = protocolSets.get("every")!.filter((name) => !asked.some((use) => (use.aliasOf ?? use.name) === name));
+  const unfit = distinct(asked.map(({ name }) => name)).filter((name) => !rows.some((row) => row.protocol === name));
+  return [
+    ...(omitted.length > 0 ? [`Not tried: ${list(omitted)}. Use -p every for a full comparison.`] : []),
+    ...(unfit.length > 0 && isComplete
+      ? [`Not tried, because --read-by names no kind of read that they support: ${list(unfit)}.`]
+      : []),
+  ];
+}
+
+/** Near sites may be zones that fail independently, so only the user can say whether they are one region. */
+function nearSites({ choice }: Ranking, advised: readonly Group[]): string[] {
+  if (choice === undefined) return [];
+  const neighbours = new Map<string, string>();
+  for (const sites of advised.map(({ row }) => row.placement.toSorted()))
+    for (const site of sites) {
+      const first = sites.find((other) => choice.roundTrip(site, other) <= constants.oneRegionMs)!;
+      if (first !== site) neighbours.set(site, first);
+    }
+  if (neighbours.size === 0) return [];
+  const pairs = Array.from(
+    neighbours,
+    ([b, a]) => `${inList(a)} and ${inList(b)} (round trip ${figure(choice.roundTrip(a, b))} ms)`,
+  );
+  const merged = (site: string): string => (neighbours.has(site) ? merged(neighbours.get(site)!) : site);
+  const { sites } = choice.flagsAt(choice.regions.map(merged));
+  return [
+    `These sites are close together, but count as separate regions: ${pairs.join("; ")}. If they can fail together, give them one name: --sites ${quoted(sites!)}`,
+  ];
+}
