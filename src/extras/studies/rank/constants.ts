@@ -27,9 +27,12 @@ export const constants = {
   kept: 10,
   /** The limit on the work of a search, counted in closed forms. This many take about five minutes. */
   mostWork: 250_000_000,
-  /** Besides its closed forms, a placement costs as much as this many for each replica, and a step of its tour this share of one. */
+  /** Besides its closed forms, a placement costs as much as this many for each replica. */
   workPerReplica: 15,
-  workPerTourStep: 0.01,
+  /** Up to this many regions, an exact tour costs no more than the rest of a placement. */
+  cheapTour: 9,
+  /** With more regions, a search gets exact tours only if they take at most this many steps in all, which is a few seconds. */
+  mostTourSteps: 500_000_000,
   /** The shortest tour is exact up to this many regions. Each further one would double the time, which is then a tenth of a second. */
   mostInTour: 17,
   /** Rows whose figures differ by less than this share are one line of the table, which has three digits. */

@@ -44,17 +44,24 @@ export class Estimates {
 
   /** Returns the highest of each figure after the loss of any region, and with any successor of the leader. */
   afterLoss(entrant: Entrant, leader: number, readBy: RankedKind, mix: Mix): Estimate {
-    const placement = this.#regions;
-    if (!toleratesRegionLoss({ placement, toleratedFailures: entrant.use.toleratedFailures ?? null })) return stopped;
-    const all = [...new Set(placement)].flatMap((lost) =>
-      [...placement.keys()]
-        .filter((each) => (placement[leader] === lost ? placement[each] !== lost : each === leader))
-        .map((each) => estimateOf(this.#formsOf(entrant, placement.indexOf(lost), each), readBy, mix))
-        // A protocol that waits for all replicas removes the lost one, and is then about as fast as before.
-        .map((one) => (one.mean < lostMs / 1e5 ? one : this.withAllUp(entrant, leader, readBy, mix))),
-    );
+    const all = [...this.afterEachLoss(entrant, leader, readBy, mix)];
     const highest = (name: keyof Estimate): number => Math.max(...all.map((one) => one[name]));
     return all.length === 0 ? stopped : { mean: highest("mean"), slowest: highest("slowest"), p99: highest("p99") };
+  }
+
+  /** Yields nothing if a loss stops the cluster. The leader's region comes first, because its loss is usually the worst. */
+  *afterEachLoss(entrant: Entrant, leader: number, readBy: RankedKind, mix: Mix): Generator<Estimate> {
+    const placement = this.#regions;
+    if (!toleratesRegionLoss({ placement, toleratedFailures: entrant.use.toleratedFailures ?? null })) return;
+    for (const lost of new Set([placement[leader]!, ...placement])) {
+      const leaders =
+        placement[leader] === lost ? placement.keys().filter((each) => placement[each] !== lost) : [leader];
+      for (const each of leaders) {
+        const estimate = estimateOf(this.#formsOf(entrant, placement.indexOf(lost), each), readBy, mix);
+        // A protocol that waits for all replicas removes the lost one, and is then about as fast as before.
+        yield estimate.mean < lostMs / 1e5 ? estimate : this.withAllUp(entrant, leader, readBy, mix);
+      }
+    }
   }
 
   /** `lost` is the first replica of the lost region. */

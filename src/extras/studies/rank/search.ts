@@ -40,10 +40,11 @@ export async function plansOf(
   return plans;
 }
 
-/** Returns the plan with these regions, in each order that may be the best. */
-export function ordersAt(plan: Plan, choice: SiteChoice, regions: readonly string[]): Plan[] {
+/** Returns the plan with these regions, in each order that may be the best. `placements` is the size of the whole search. */
+export function ordersAt(plan: Plan, choice: SiteChoice, regions: readonly string[], placements = 1): Plan[] {
   const { reads } = plan.workload.options as Mix;
-  const orders = regions === choice.regions && namesReplicas(plan) ? [regions] : tourOrders(regions, choice, reads);
+  const orders =
+    regions === choice.regions && namesReplicas(plan) ? [regions] : tourOrders(regions, choice, reads, placements);
   return orders.map((placement) => {
     const topology = choice.topologyAt(placement);
     return { ...plan, topology, sites: topology.sites, typed: { ...plan.typed, ...choice.flagsAt(placement) } };
@@ -76,10 +77,7 @@ export const countOf = (choice: SiteChoice, { replicas }: Plan): number => place
 /** Throws a `UsageError` if the closed forms would take too long. */
 export function refuseTooMany(choice: SiteChoice, plan: Plan, protocols: number): void {
   const { replicas } = plan;
-  const regions = Math.min(replicas, new Set(choice.regions).size);
-  const tourSteps = regions > constants.mostInTour ? 0 : 2 ** (regions - 1) * regions ** 2;
-  const work =
-    replicas * (choice.clients.length * protocols + constants.workPerReplica) + constants.workPerTourStep * tourSteps;
+  const work = replicas * (choice.clients.length * protocols + constants.workPerReplica);
   const most = Math.floor(constants.mostWork / work);
   if (countOf(choice, plan) > most)
     throw new UsageError(
@@ -105,7 +103,7 @@ export async function bestPlacements(
   );
   let done = 0;
   for (const placement of placementsOf(choice, plan.replicas)) {
-    const orders = ordersAt(plan, choice, placement).map((placed) => new Estimates(placed));
+    const orders = ordersAt(plan, choice, placement, count).map((placed) => new Estimates(placed));
     for (const [index, entrant] of entrants.entries())
       for (const { readBy, mix: own, best } of lists[index]!) {
         const estimates = fastestOrder(orders, entrant, readBy, own, goal);
@@ -114,7 +112,9 @@ export async function bestPlacements(
         for (const [initialLeader, now] of byLeader.slice(0, hasLeader ? undefined : 1).entries()) {
           let after: Estimate | undefined;
           const afterLoss = () => (after ??= estimates.afterLoss(entrant, initialLeader, readBy, own));
-          for (const list of best) list.offer(now, afterLoss, () => ({ ...estimates.plan, readBy, initialLeader }));
+          const eachLoss = () => estimates.afterEachLoss(entrant, initialLeader, readBy, own);
+          for (const list of best)
+            list.offer(now, afterLoss, eachLoss, () => ({ ...estimates.plan, readBy, initialLeader }));
         }
       }
     if (++done % 100 > 0) continue;

@@ -50,8 +50,9 @@ export class Shortlist<T> {
     return this.#entries.map(({ value }) => value);
   }
 
-  offer(now: Estimate, afterLoss: () => Estimate, value: () => T): void {
-    if (!this.#mayEnter(this.#order(now, () => now))) return;
+  offer(now: Estimate, afterLoss: () => Estimate, eachLoss: () => Generator<Estimate>, value: () => T): void {
+    const atBest = this.#order(now, () => now);
+    if (!this.#mayEnter(atBest) || this.#isOutdone(atBest, eachLoss)) return;
     const key = this.#order(now, afterLoss);
     if (!this.#mayEnter(key)) return;
     const sorted = [
@@ -64,6 +65,13 @@ export class Shortlist<T> {
       lowest = Math.min(lowest, entry.afterLoss);
       return index < constants.kept || isSafer;
     });
+  }
+
+  /** Behind the first few, one bad loss rules an offer out. With many replicas, stopping there saves most of the search's time. */
+  #isOutdone(key: Key, eachLoss: () => Generator<Estimate>): boolean {
+    const ahead = this.#entries.filter((entry) => compare(entry.key, key) < 0);
+    const lowest = Math.min(...ahead.map(({ afterLoss }) => afterLoss));
+    return ahead.length >= constants.kept && eachLoss().some((estimate) => estimate[this.#goal.by] >= lowest);
   }
 
   #mayEnter(key: Key): boolean {

@@ -11,13 +11,14 @@ export function tourOrders(
   placement: readonly string[],
   choice: Pick<SiteChoice, "clients" | "roundTrip">,
   reads: number,
+  placements = 1,
 ): string[][] {
   const regions = [...new Set(placement)].sort();
   const trips = regions.map((a) => regions.map((b) => choice.roundTrip(a, b)));
   const fromClients = regions.map(
     (region) => choice.clients.reduce((sum, site) => sum + choice.roundTrip(site, region), 0) / choice.clients.length,
   );
-  const tour = shortestTour(trips);
+  const tour = affordsExactTours(regions.length, placements) ? shortestTour(trips) : shortTour(trips);
   const cuts = [tour, tour.toReversed()].flatMap((way) =>
     way.map((head, at) => ({ way, at, head, tail: way.at(at - 1)! })),
   );
@@ -35,13 +36,33 @@ export function tourOrders(
   );
 }
 
-/** Uses the dynamic programme of Held and Karp (1962). With too many regions for that, it always goes on to the nearest one. */
+const affordsExactTours = (regions: number, placements: number): boolean =>
+  regions <= constants.cheapTour ||
+  (regions <= constants.mostInTour && placements * 2 ** (regions - 1) * regions ** 2 <= constants.mostTourSteps);
+
+/** Approximates the shortest tour by farthest insertion: the region that is farthest from the tour joins it where it adds least. */
+function shortTour(trips: readonly (readonly number[])[]): number[] {
+  const tour = [0];
+  let gaps = trips[0]!.with(0, -1);
+  while (tour.length < trips.length) {
+    const next = gaps.indexOf(Math.max(...gaps));
+    const fromNext = trips[next]!;
+    const detours = tour.map((after, at) => {
+      const before = tour.at(at - 1)!;
+      return fromNext[before]! + fromNext[after]! - trips[before]![after]!;
+    });
+    tour.splice(detours.indexOf(Math.min(...detours)), 0, next);
+    gaps = gaps.map((gap, region) => (region === next ? -1 : Math.min(gap, fromNext[region]!)));
+  }
+  return tour;
+}
+
+/** Uses the dynamic programme of Held and Karp (1962). */
 function shortestTour(trips: readonly (readonly number[])[]): number[] {
   const others = trips.length - 1;
-  const isExact = trips.length <= constants.mostInTour;
   // For each set of the other regions and each last one of them, the shortest path from region 0 through that set.
-  const lengths = new Float64Array(isExact ? others << others : 0);
-  const before = (set: number, last: number): number => (isExact ? lengths[set * others + last]! : 0);
+  const lengths = new Float64Array(others << others);
+  const before = (set: number, last: number): number => lengths[set * others + last]!;
   const bestLast = (set: number, next: number): [last: number, length: number] => {
     let best: [number, number] = [-1, set === 0 ? trips[0]![next]! : Infinity];
     for (let last = 0; last < others; last++) {
@@ -50,7 +71,7 @@ function shortestTour(trips: readonly (readonly number[])[]): number[] {
     }
     return best;
   };
-  for (let set = 1; set < (isExact ? 1 << others : 0); set++)
+  for (let set = 1; set < 1 << others; set++)
     for (let last = 0; last < others; last++)
       if (set & (1 << last)) lengths[set * others + last] = bestLast(set ^ (1 << last), last + 1)[1];
   const tour = [0];

@@ -7,7 +7,7 @@ import { planOf } from "../../../../src/bench/plan/plan.ts";
 import { siteChoiceOf } from "../../../../src/bench/plan/site-choice.ts";
 import { placementCount } from "../../../../src/extras/studies/rank/placements.ts";
 import { rank } from "../../../../src/extras/studies/rank/rank.ts";
-import { plansOf } from "../../../../src/extras/studies/rank/search.ts";
+import { plansOf, refuseTooMany } from "../../../../src/extras/studies/rank/search.ts";
 import { tourOrders } from "../../../../src/extras/studies/rank/tour.ts";
 import { onNotice } from "../../../../src/sdk/text/notices.ts";
 import { rankSummary } from "../../../../src/extras/studies/rank/summary.ts";
@@ -358,3 +358,18 @@ test("two near sites make a bounded number of requests once their distant leader
   expect(results.some(({ replay }) => replay.includes("--leader C") && replay.includes("down@C"))).toBe(true);
   expect(Math.max(...results.map(({ completed }) => completed))).toBeLessThan(100_000);
 });
+
+test.each([11, 13, 15])(
+  "a search for %i replicas among 20 sites is accepted, with nearly the shortest tours",
+  async (size) => {
+    const flags = flagsOf({ topology: "fantoch-gcp-20" });
+    const choice = siteChoiceOf(flags)!;
+    const [plan] = await plansOf(flags, [size], choice, ".");
+    expect(() => refuseTooMany(choice, plan!, 1)).not.toThrow();
+    const regions = choice.regions.slice(-size);
+    const [exact, quick] = [1, 100_000].map((placements) => tourOrders(regions, choice, 0, placements)[0]!);
+    const lengthOf = (tour) => tour.reduce((sum, one, index) => sum + choice.roundTrip(one, tour.at(index - 1)), 0);
+    expect(quick!.toSorted()).toEqual(regions.toSorted());
+    expect(lengthOf(quick)).toBeLessThan(1.05 * lengthOf(exact));
+  },
+);
