@@ -2,6 +2,7 @@
 import { type LatencyKind, latencyKinds, type LatencySummary } from "../../cluster/measure/latency.ts";
 import { mean } from "./interval.ts";
 import type { RunResult, ThresholdVerdict } from "./result.ts";
+import type { Sampling } from "./sampling.ts";
 import { abortRateOf } from "./transactions.ts";
 
 export interface Metric {
@@ -82,10 +83,13 @@ const latency = (name: string, of: Metric["of"]): Metric => ({ name, unit: "ms",
 
 export const siteMeans = (["p50", "p99"] as const).map((which) => latency(`siteMean.${which}`, meanOfSites(which)));
 
+/** The type makes this list exactly the statistics for which a run records no bounds. */
+const unsampled: Readonly<Record<Exclude<Statistic, keyof Sampling>, true>> = { min: true, max: true };
+
 const latencies = latencyKinds.flatMap((kind) =>
   (Object.keys(shares) as Statistic[]).map((which) => ({
     ...latency(`${kind}.${which}`, latencyOf(kind, which)),
-    lacksSampling: kind !== "response",
+    lacksSampling: kind !== "response" || which in unsampled,
     atSites: (run: RunResult) =>
       run.sites.flatMap(({ site, replica, latencyMs, unanswered }, index) => {
         const lacksReplies = unanswered && unansweredIn(run) && (kind === "response" || replica !== null);
@@ -122,6 +126,10 @@ const ofWorstSite = [{ ...throughput, atSites: throughputAtSites }, ...latencies
   name: worstSite + metric.name,
   of: (run) => worstOf(metric.atSites(run), metric.better),
 }));
+
+/** Returns true if a run can record how far another seed could move this metric. */
+export const hasSamplingBounds = (metric: Metric): boolean =>
+  [throughput, ...latencies, ...ofWorstSite].includes(metric) && !metric.lacksSampling;
 
 const waitOf = (run: RunResult) => overSites(run, "max", (all) => Math.max(...all), true);
 /** Faults are ranked by this, because any reply ends a stall, and a gap between requests counts as one. */

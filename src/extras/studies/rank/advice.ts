@@ -11,6 +11,8 @@ import { type Statistic, toleratesRegionLoss, type WorstLoss } from "./row.ts";
 interface Wording {
   readonly by: Statistic;
   readonly namesPlacement: boolean;
+  /** The metrics of the target whose sampling error is unknown. */
+  readonly unbounded: readonly string[];
 }
 
 /** Returns a paragraph for each recommendation, and says why if there are fewer than two. */
@@ -23,6 +25,7 @@ export function adviceOn(recommended: readonly Recommendation[], wording: Wordin
       ...(one.passesOverFaster ? ["The faster rows are too close to tell, and no better after a failure."] : []),
       ...doubts(one.group),
       ...loss(one.group, wording),
+      ...(one === best ? chance(wording) : []),
     ].join(" "),
   );
   return second || best.reason === "nearestToTarget" ? paragraphs : [...paragraphs, whyAlone(best.group)];
@@ -126,6 +129,11 @@ function nearest(group: Group, { namesPlacement }: Wording): string {
     ? `No row is shown to meet the target. It stays open for ${which}. Its sampling error reaches across the bound, so try a longer --duration.`
     : `No row meets the target. The nearest is ${which}.`;
 }
+
+const chance = ({ unbounded }: Wording): string[] =>
+  unbounded.length === 0
+    ? []
+    : [`The sampling error of ${list(unbounded)} is unknown, so another --seed may change whether the target is met.`];
 
 const doubts = ({ row: { thresholds = [], atMost } }: Group): string[] => [
   ...thresholds

@@ -1,5 +1,6 @@
 /** Says what the advice of a ranking does not cover. */
 import type { Plan } from "../../../bench/plan/planned.ts";
+import { hasSamplingBounds, metricNamed } from "../../../bench/result/metric.ts";
 import { protocolSets } from "../../../hosts/plugins/protocol-sets.ts";
 import { list } from "../../../report/findings/words.ts";
 import { distinct } from "../../../report/list.ts";
@@ -47,3 +48,9 @@ function nearSites({ choice }: Ranking, advised: readonly Group[]): string[] {
     `These sites are close together, but count as separate regions: ${pairs.join("; ")}. If they can fail together, give them one name: --sites ${quoted(sites!)}`,
   ];
 }
+
+/** Returns the metrics of the target whose sampling error is unknown. */
+export const unboundedIn = ({ thresholds }: Plan, results: Ranking["results"]): string[] =>
+  distinct(thresholds.map(({ metric }) => metric)).filter(
+    (name) => !hasSamplingBounds(metricNamed(name)) || results.some(({ sampling }) => sampling === undefined),
+  );

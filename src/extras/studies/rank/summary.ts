@@ -1,13 +1,12 @@
 /** Formats the terminal output of `rank`. */
 import type { Ranking } from "./rank.ts";
 import { bestOf, recommend } from "./recommend.ts";
-import { caveatsOn } from "./caveats.ts";
+import { caveatsOn, unboundedIn } from "./caveats.ts";
 import { hasNoReply } from "./row.ts";
 import { distinct } from "../../../report/list.ts";
 import { nonDefaultOf } from "../../../bench/run/terms.ts";
 import { distancesOf } from "../../../bench/run/result-of.ts";
 import { ageText } from "../../../bench/result/topology-age.ts";
-import { metricNamed } from "../../../bench/result/metric.ts";
 import type { Plan } from "../../../bench/plan/planned.ts";
 import { virtualTime } from "../../../report/series/simulated.ts";
 import { plural } from "../../../report/text.ts";
@@ -34,7 +33,7 @@ export const rankSummary = (
   const failures = violations(results);
   const isSound = isComplete && failures.length === 0;
   const recommended = isSound ? recommend(groups) : [];
-  const advice = isSound ? adviceOn(recommended, { by, namesPlacement }) : [];
+  const advice = isSound ? adviceOn(recommended, { by, namesPlacement, unbounded: unboundedIn(plan, results) }) : [];
   const advised = recommended.map(({ group }) => group);
   const shown = isBrief ? bestLines(groups, advised) : groups;
   const replay = isChosen && !isBrief ? advised[0]?.row.replay : undefined;
@@ -107,13 +106,9 @@ const heading = (plans: readonly Plan[], { results, placements }: Ranking): stri
 
 const targetLegend = ({ thresholds }: Plan, groups: readonly Group[]): string[] => {
   if (thresholds.length === 0) return [];
-  const unbounded = thresholds.filter(({ metric }) => metricNamed(metric).lacksSampling);
   return [
     `meets: whether ${thresholds.map(({ text }) => text).join(" and ")} held, with all regions up`,
     ...(groups.some(({ row }) => row.target === "open") ? ["open: the sampling error reaches across the bound"] : []),
-    ...unbounded.map(
-      ({ metric }) => `the sampling error of ${metric} is unknown, so another seed may change its verdict`,
-    ),
   ];
 };
 

@@ -373,3 +373,20 @@ test.each([11, 13, 15])(
     expect(lengthOf(quick)).toBeLessThan(1.05 * lengthOf(exact));
   },
 );
+
+test.each([
+  ["response.max<1s", true],
+  ["worstSite.response.min<1ms", true],
+  ["longestStall<1s", true],
+  ["response.p50<1s", false],
+  ["throughput>1", false],
+])("the advice on %s says that another seed may change it: %s", simulation, async (bound, isUnknown) => {
+  const { advice } = await ranked({
+    topology: onLine(0, 50, 100),
+    protocol: ["epaxos"],
+    clients: "1",
+    duration: "1s",
+    threshold: [bound],
+  });
+  expect(advice[0]!.includes("another --seed")).toBe(isUnknown);
+});
