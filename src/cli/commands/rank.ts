@@ -5,6 +5,7 @@ import * as Flags from "@oclif/core/flags";
 import { UsageError } from "../../sdk/core/errors.ts";
 import { maxReplicas } from "../../sdk/core/ids.ts";
 import { parseList } from "../../sdk/core/spelling.ts";
+import { protocolSets } from "../../hosts/plugins/protocol-sets.ts";
 import type { Job } from "../../bench/run/job.ts";
 import type { Row } from "../../extras/studies/rank/row.ts";
 import { runDefaults } from "../../bench/plan/flags.ts";
@@ -26,10 +27,13 @@ interface RankFile {
   readonly advice: readonly string[];
 }
 
+const inAll = protocolSets.get("all")!;
+const notInAll = protocolSets.get("every")!.filter((name) => !inAll.includes(name));
+
 export default class Rank extends Command {
   static override summary = summaries.rank;
   static override description =
-    "Computes the latency of every choice from the round trips, simulates the best of each protocol, and recommends one. With fewer replicas than sites, it also chooses where they go. See docs/experiments.md.";
+    "Estimates the latency of every choice from the round-trip times, simulates the best choices of each protocol, and recommends one. With fewer replicas than sites, it also chooses where they go. See docs/experiments.md.";
   static override examples = [
     "paxbench rank --sites us-east-1,eu-west-1,ap-northeast-1",
     "paxbench rank --topology epaxos5-aws-2020 --replicas 3 --by p99",
@@ -52,13 +56,13 @@ export default class Rank extends Command {
       by: Flags.string({
         default: "mean",
         helpValue: "mean|p99",
-        description: "rank by the mean over all sites, or by the p99 of the worst site",
+        description: "rank by mean latency, averaged over sites, or by the p99 of the worst site",
       }),
       threshold: Flags.string({
         ...repeatable,
         helpValue: "'METRIC<VALUE'",
         description:
-          "advise only rows that meet this bound, such as 'worstSite.response.p99<200ms', and exit with code 1 if none does, or with 3 if that stays open; repeatable",
+          "recommend only choices that meet this target, such as 'worstSite.response.p99<200ms', and exit with code 1 if none does, or with 3 if it is too close to call; repeatable",
       }),
     }),
     ...inGroup("protocol", {
@@ -67,32 +71,34 @@ export default class Rank extends Command {
         ...repeatable,
         ...byDefault("all"),
         helpValue: "NAME",
-        description: "protocols to rank, separated by commas; every also has those that are not in all",
+        description: `protocols to rank, separated by commas; "all" stands for ${inAll.join(", ")}; "every" adds ${notInAll.join(", ")}`,
       }),
       "read-by": Flags.string({
-        ...byDefault("all but local"),
+        ...byDefault('every kind except "local"'),
         helpValue: "KIND,…",
-        description: "kinds of read to rank: log, index, lease, quorum, local",
+        description:
+          "kinds of read to rank: log, index, lease, quorum, local; add reads to the load with --set reads=0.9",
       }),
       set: runFlags.set,
     }),
     conflict: runFlags.conflict,
-    clients: runFlags.clients,
+    clients: { ...runFlags.clients, description: "clients per site; each waits for a reply before its next request" },
     ...inGroup("simulation", {
       simulate: Flags.string({
         default: "best",
         helpValue: "best|all|none",
-        description: "rows to simulate: the best of each protocol, all or none",
+        description:
+          'which choices to simulate: the "best" of each protocol, "all" or "none"; the others are only estimated',
       }),
       duration: Flags.string({
         ...byDefault("until every site has enough samples"),
         helpValue: "TIME",
-        description: "how long to measure",
+        description: "the simulated time for which each choice is measured",
       }),
       seed: runFlags.seed,
     }),
     ...inGroup("output", {
-      verbose: Flags.boolean({ description: "print all rows and a replay command, as in a pipe" }),
+      verbose: Flags.boolean({ description: "print all rows of the table, not only the best of each protocol" }),
     }),
     ...quietFlags,
     ...jobsFlag,
@@ -113,7 +119,7 @@ export default class Rank extends Command {
     flags.protocol.forEach((await import("../../hosts/plugins/alias.ts")).refuseExec);
     if (flags.topology === undefined && flags.sites === undefined)
       throw new UsageError(
-        "--sites or --topology is missing: allowed: cloud regions, as in --sites us-east-1,eu-west-1,ap-northeast-1, or --topology NAME|FILE",
+        "--sites or --topology is missing: name your cloud regions, as in --sites us-east-1,eu-west-1,ap-northeast-1, or give round-trip times with --topology NAME|FILE",
       );
     const { oneOf, wholeNumber } = await import("../../bench/plan/flag-values.ts");
     const { plansOf } = await import("../../extras/studies/rank/search.ts");

@@ -153,5 +153,5 @@ describe("a sweep", () => {
 
 test("rank refuses a commit wait, which its closed forms lack", async () => {
   const plan = await planOf(flagsOf({ ...small, set: ["epsilon=50ms"] }), ".");
-  await expect(rank([plan], ["log"], "none", async () => true)).rejects.toThrow(/^--set epsilon: .*allowed/);
+  await expect(rank([plan], ["log"], "none", async () => true)).rejects.toThrow(/^--set epsilon: .*run or sweep/);
 });

@@ -22,7 +22,11 @@ export function adviceOn(recommended: readonly Recommendation[], wording: Wordin
   const paragraphs = recommended.map((one) =>
     [
       sentenceFor(one, best.group, wording),
-      ...(one.passesOverFaster ? ["The faster rows are too close to tell, and no better after a failure."] : []),
+      ...(one.passesOverFaster
+        ? [
+            "Some choices are slightly faster, but their lead is too close to call, and they do no better after a failure.",
+          ]
+        : []),
       ...doubts(one.group),
       ...loss(one.group, wording),
       ...(one === best ? chance(wording) : []),
@@ -50,19 +54,19 @@ function sentenceFor({ group, reason }: Recommendation, best: Group, wording: Wo
   const price = row.toleratedFailures === best.row.toleratedFailures ? "" : tolerating(group);
   switch (reason) {
     case "fastest": {
-      const measure = wording.by === "mean" ? "mean latency" : "p99 at the worst site";
-      return `For the lowest ${measure}${row.thresholds ? " within the target" : ""}, choose ${inFull(group, wording)}.`;
+      const measure = wording.by === "mean" ? "mean latency, averaged over sites" : "p99 at the worst site";
+      return `${row.thresholds ? "To meet the target with" : "For"} the lowest ${measure}, choose ${inFull(group, wording)}.`;
     }
     case "targetAfterLoss": {
       const holds = row.prospect.targetAfterLoss === "met" ? "holds" : "may hold";
-      return `For a target that ${holds} after a failure too, choose ${inFull(group, wording)}.`;
+      return `For a target that ${holds} after the loss of a region too, choose ${inFull(group, wording)}.`;
     }
     case "nearestToTarget":
       return nearest(group, wording);
     case "linearizable":
-      return `Local reads are not linearizable; if you need that, choose ${choice}.`;
+      return `Local reads are not linearizable; for linearizable reads, choose ${choice}.`;
     case "fasterUntilLoss":
-      return `If the target need not hold after a failure, choose ${choice}${price}.`;
+      return `If the target need not hold after the loss of a region, choose ${choice}${price}.`;
     case "survivesLoss":
       return `To survive the loss of any region, choose ${choice}.`;
     case "smallest":
@@ -91,7 +95,7 @@ export const regionsIn = (placement: readonly string[]): string[] =>
     length === 1 ? inList(region) : `${inList(region)} (${length})`,
   );
 
-export const describe = ({ protocols, leaders, kinds, row }: Group, namesPlacement = false): string => {
+const describe = ({ protocols, leaders, kinds, row }: Group, namesPlacement = false): string => {
   const parts = [
     ...(leaders.length === 0 ? [] : [`the leader at ${list(leaders, "or")}`]),
     ...(row.theory.read === null ? [] : [`${list(kinds, "or")} reads`]),
@@ -103,7 +107,8 @@ export const describe = ({ protocols, leaders, kinds, row }: Group, namesPlaceme
 const scored = (group: Group, { by, namesPlacement }: Wording): string =>
   `${describe(group, namesPlacement)}: ${by === "p99" ? "a p99 of " : ""}${ms(group.figures[by]!)}`;
 
-const basisOf = ({ row }: Group): string => (row.simulated === null ? "by closed form" : "in simulation");
+const basisOf = ({ row }: Group): string =>
+  row.simulated === null ? "estimated from the round trips" : "in simulation";
 
 const tolerating = ({ row: { toleratedFailures } }: Group): string =>
   toleratedFailures === null ? "" : `, tolerating ${plural(toleratedFailures, "failure")}`;
@@ -126,7 +131,7 @@ const figuresIn = (thresholds: readonly ThresholdVerdict[]): string =>
 function nearest(group: Group, { namesPlacement }: Wording): string {
   const which = `${describe(group, namesPlacement)}: ${figuresIn(group.row.thresholds!)}${tolerating(group)}`;
   return group.row.target === "open"
-    ? `No row is shown to meet the target. It stays open for ${which}. Its sampling error reaches across the bound, so try a longer --duration.`
+    ? `No row clearly meets the target. The nearest is ${which}. Given the sampling error, that is too close to call, so try a longer --duration.`
     : `No row meets the target. The nearest is ${which}.`;
 }
 
@@ -138,10 +143,17 @@ const chance = ({ unbounded }: Wording): string[] =>
 const doubts = ({ row: { thresholds = [], atMost } }: Group): string[] => [
   ...thresholds
     .filter(({ held, missedAt }) => held && missedAt)
-    .map((one) => `${one.threshold} holds only for all sites pooled, and is missed at ${missingSites([one])}.`),
+    .map(
+      (one) =>
+        `${one.threshold} holds only for the requests of all sites together, and is missed at ${missingSites([one])}.`,
+    ),
   ...(atMost === undefined
     ? []
-    : [`Its sampling error allows ${atMost < Infinity ? `up to ${ms(atMost)}` : "any figure"}.`]),
+    : [
+        atMost < Infinity
+          ? `Given the sampling error, the true value may be as high as ${ms(atMost)}.`
+          : "The run had too few requests to show how high the true value may be, so try a longer --duration.",
+      ]),
 ];
 
 /** The rows of a group are level after a loss, so the worst of them stands for all. */
@@ -155,10 +167,10 @@ function loss({ rows }: Group, { by }: Wording): string[] {
     ? ""
     : ", but a region has more replicas than may fail, so the cluster may also stop";
   // Only the figure that ranks is simulated until its sampling error is small.
-  const tail = by === "p99" ? `, and the worst a p99 of ${ms(simulated.p99)}` : "";
-  const then = successor === undefined ? "" : `if ${successor} takes over, `;
+  const tail = by === "p99" ? `, and the worst of them has a p99 of ${ms(simulated.p99)}` : "";
+  const then = successor === undefined ? "" : `if ${successor} becomes the leader, `;
   return [
-    `${worst}: ${then}the remaining sites have a mean of ${ms(simulated.mean)}${tail}${risk}.`,
+    `${worst}: ${then}the remaining sites have a mean latency of ${ms(simulated.mean)}${tail}${risk}.`,
     ...(row.target === "met" ? [targetAfter(row.worstLoss)] : []),
   ];
 }
@@ -167,7 +179,7 @@ function targetAfter({ target, decidedBy }: WorstLoss): string {
   const holds = "The target holds after the loss of any region";
   if (decidedBy === undefined) return target === "met" ? `${holds}.` : "The target may then be missed.";
   if (target === "met")
-    return `${holds}, but only for all sites pooled. Without ${decidedBy.region}, it is missed at ${missingSites(decidedBy.thresholds.filter(({ missedAt }) => missedAt).slice(0, 1))}.`;
-  const verdict = target === "open" ? "stays open, within the sampling error" : "is missed";
+    return `${holds}, but only for the requests of all sites together. Without ${decidedBy.region}, it is missed at ${missingSites(decidedBy.thresholds.filter(({ missedAt }) => missedAt).slice(0, 1))}.`;
+  const verdict = target === "open" ? "is too close to call" : "is missed";
   return `Without ${decidedBy.region}, the target ${verdict}: ${figuresIn(decidedBy.thresholds)}.`;
 }

@@ -54,7 +54,9 @@ async function entrantsOf(plan: Plan, wanted: readonly RankedKind[]): Promise<En
   for (const use of plan.protocols) {
     const protocol = await loadProtocol(use.url);
     if (protocol.closedForm === undefined)
-      throw new UsageError(`--protocol ${use.spec}: it defines no closedForm; allowed: protocols that define one`);
+      throw new UsageError(
+        `--protocol ${use.spec}: rank cannot estimate its latency, because it defines no closedForm; measure it with run or sweep`,
+      );
     const { readKinds } = capabilitiesOf(protocol);
     const kinds = wanted.filter(
       (kind) => readKinds.includes(kind) && accepts(protocol, use.options, plan.replicas, kind),
@@ -62,9 +64,7 @@ async function entrantsOf(plan: Plan, wanted: readonly RankedKind[]): Promise<En
     if (kinds.length > 0) entrants.push({ use, protocol, kinds });
   }
   if (entrants.length === 0)
-    throw new UsageError(
-      `--read-by ${wanted.join(",")}: none of these protocols has such reads; allowed with all: log`,
-    );
+    throw new UsageError(`--read-by ${wanted.join(",")}: none of these protocols has such reads; use --read-by log`);
   return entrants;
 }
 

@@ -37,7 +37,7 @@ export const constants = {
   mostInTour: 17,
   /** Rows whose figures differ by less than this share are one line of the table, which has three digits. */
   alike: negligible,
-  /** An alternative is worth a sentence, and a closed form is marked as wrong, if a figure is this share lower. */
+  /** An alternative is worth a sentence, and a closed form is reported as wrong, if a figure is this share lower. */
   clearly: 2 * notable,
   /** Sites with a round trip of at most this many ms are probably in one data centre or region. */
   oneRegionMs: 5,

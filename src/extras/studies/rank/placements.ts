@@ -63,9 +63,9 @@ export function firstPlacement(choice: SiteChoice, replicas: number): string[] {
   });
   if (first === undefined)
     throw new UsageError(
-      `topology ${name}: every placement of ${replicas} replicas lacks a delay, as between ${gaps[0]!}; allowed: a delay in either direction, or fewer --replicas`,
+      `topology ${name}: every placement of ${replicas} replicas needs a delay that is missing, such as between ${gaps[0]!}; add it in either direction, or use fewer --replicas`,
     );
   if (gaps.length > 0)
-    notice(`topology ${name}: placements that need a missing delay are passed over: between ${someOf(gaps, 3)}`);
+    notice(`topology ${name}: some placements are skipped, because the delay is missing between ${someOf(gaps, 3)}`);
   return first;
 }

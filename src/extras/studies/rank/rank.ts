@@ -130,14 +130,14 @@ async function settle(
 function refuseUnranked(plan: Plan, wanted: Wanted): void {
   if (plan.transactions !== undefined)
     throw new UsageError(
-      `--set ${plan.harness.transactions ? "transactions" : "epsilon"}: the closed forms of rank do not cover transactions; allowed with run and sweep`,
+      `--set ${plan.harness.transactions ? "transactions" : "epsilon"}: rank cannot estimate the latency of transactions; measure it with run or sweep`,
     );
   if (plan.harness.packetLoss > 0 && wanted === "none")
     throw new UsageError(
-      `--set packetLoss=${plan.harness.packetLoss}: the closed forms do not cover it; allowed with --simulate best or all`,
+      `--set packetLoss=${plan.harness.packetLoss}: only a simulation can show the effect of packet loss; use --simulate best or all`,
     );
   if (plan.thresholds.length > 0 && wanted === "none")
     throw new UsageError(
-      `--threshold ${plan.thresholds[0]!.text}: only a run can show that it holds; allowed with --simulate best or all`,
+      `--threshold ${plan.thresholds[0]!.text}: only a simulation can show that it holds; use --simulate best or all`,
     );
 }

@@ -81,7 +81,7 @@ export function refuseTooMany(choice: SiteChoice, plan: Plan, protocols: number)
   const most = Math.floor(constants.mostWork / work);
   if (countOf(choice, plan) > most)
     throw new UsageError(
-      `--replicas ${plan.replicas}: there are ${whole(countOf(choice, plan))} placements among ${choice.regions.length} sites; allowed: ${whole(most)}, so name fewer --sites or protocols`,
+      `--replicas ${plan.replicas}: there are ${whole(countOf(choice, plan))} placements among ${choice.regions.length} sites, but rank can search at most ${whole(most)}; name fewer --sites or protocols`,
     );
 }
 
@@ -118,7 +118,7 @@ export async function bestPlacements(
         }
       }
     if (++done % 100 > 0) continue;
-    progress?.(`closed forms of ${whole(count)} placements`, done / count);
+    progress?.(`estimating ${whole(count)} placements`, done / count);
     await setImmediate();
   }
   return lists.map((own) => own.flatMap(({ best }) => best.flatMap(({ values }) => values)));

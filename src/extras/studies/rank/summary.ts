@@ -1,4 +1,5 @@
 /** Formats the terminal output of `rank`. */
+import type { Mix } from "./latency.ts";
 import type { Ranking } from "./rank.ts";
 import { bestOf, recommend } from "./recommend.ts";
 import { caveatsOn, unboundedIn } from "./caveats.ts";
@@ -12,7 +13,7 @@ import { virtualTime } from "../../../report/series/simulated.ts";
 import { plural } from "../../../report/text.ts";
 import { limitCell, limitTitle } from "../../../report/terminal/columns.ts";
 import { placementLines } from "../../../report/terminal/placement.ts";
-import { adviceOn, describe, inList, regionsIn } from "./advice.ts";
+import { adviceOn, inList, regionsIn } from "./advice.ts";
 import { differClearly, disagrees, groupsOf, targetCell, type Group } from "./groups.ts";
 import { violations, warnings } from "../../../report/terminal/summary.ts";
 import { figure, table, whole } from "../../../report/terminal/table.ts";
@@ -41,15 +42,21 @@ export const rankSummary = (
   const { drawn, abbreviations } = fittedTable(plan, ranking, shown, width);
   const notes = [
     ...abbreviations,
-    ...(namesPlacement ? placementsIn(shown).map((sites, index) => `P${index + 1}: ${sites}`) : []),
-    ...(plan.typed.sites === undefined ? [] : ["where the order of the replicas matters, it is the one shown"]),
+    ...(namesPlacement ? placementsIn(shown).map((sites, index) => `P${index + 1}: replicas at ${sites}`) : []),
+    ...(plan.typed.sites === undefined || isBrief
+      ? []
+      : ["a protocol that forms a chain uses the replicas in the order shown"]),
     ...legend(shown, ranking),
     ...targetLegend(plan, shown),
     ...(!isBrief && rows.some((row) => row.wasSimulated && plan.harness.think === 0 && row.replay!.includes("think="))
-      ? ["where one site is far faster than another, all clients pause between requests; see think in the replays"]
+      ? [
+          "where one site is far faster than another, all clients pause between requests; the commands in --json set that pause with think=",
+        ]
       : []),
     ...(isBrief
-      ? [`${omitted === 0 ? "" : `${plural(omitted, "further line")} and `}replay commands: --verbose or --json`]
+      ? [
+          `${omitted === 0 ? "" : `--verbose shows ${plural(omitted, "more row")}; `}--json has commands that simulate the rows`,
+        ]
       : []),
   ];
   const caveats = caveatsOn(plans, ranking, advised);
@@ -59,7 +66,7 @@ export const rankSummary = (
     prose(notes.join("\n"), width),
     ...warnings(results.filter(({ scenario }) => !scenario)),
     ...failures,
-    ...(replay ? [`This replays the first advice, and --json has the command of every row:\n${replay}`] : []),
+    ...(replay ? [`This command simulates the recommended choice, and --json has one for every row:\n${replay}`] : []),
     ...[caveats, advice].flatMap((lines) => (lines.length === 0 ? [] : prose(lines.join("\n"), width))),
   ];
   return { text: parts.join("\n\n"), advice };
@@ -69,7 +76,7 @@ export const rankSummary = (
 const namesPlacements = ({ placements, rows }: Ranking): boolean =>
   placements !== null || rows.some(({ placement }) => placement.join() !== rows[0]!.placement.join());
 
-/** Returns the advised lines, and the best line of each protocol that has none of those. */
+/** Returns the advised lines, and the best line of each protocol that has none of those, numbered without gaps. */
 const bestLines = (groups: readonly Group[], advised: readonly Group[]): Group[] => {
   const kept = groups.filter(({ row }) => advised.some((one) => one.row === row));
   for (const name of distinct(groups.flatMap(({ protocols }) => protocols))) {
@@ -77,12 +84,15 @@ const bestLines = (groups: readonly Group[], advised: readonly Group[]): Group[]
     const simulated = own.filter(({ row }) => row.wasSimulated);
     if (!own.some((group) => kept.includes(group))) kept.push(bestOf(simulated) ?? bestOf(own)!);
   }
-  return groups.filter((group) => kept.includes(group));
+  return groups.filter((group) => kept.includes(group)).map((group, index) => ({ ...group, place: index + 1 }));
 };
+
+const inPercent = (share: number): string => `${Number((100 * share).toPrecision(6))} %`;
 
 const heading = (plans: readonly Plan[], { results, placements }: Ranking): string[] => {
   const plan = plans[0]!;
   const { topology, sites, replicas, workload, clientsPerSite } = plan;
+  const { conflict, reads } = workload.options as Mix;
   const load = results.length === 0 ? "" : ` · ${plural(clientsPerSite, "client")} per site`;
   const clients = topology!.clients?.map((site) => sites[site]!);
   const age = distancesOf(plan).topologyAge;
@@ -93,14 +103,16 @@ const heading = (plans: readonly Plan[], { results, placements }: Ranking): stri
       : (clients ?? sites.toSorted()).map(inList).join(", ");
   return [
     `${topology!.name.replace(/@[^/]*$/, "")}${age ? ` (${ageText(age)})` : ""}`,
-    `${sizes.join(" or ")} · conflict ${workload.options["conflict"]} · reads ${workload.options["reads"]}${load}`,
+    `${sizes.join(" or ")} · ${inPercent(conflict)} conflicts · ${reads === 0 ? "writes only" : `${inPercent(reads)} reads`}${load}`,
     ...(placements === null
       ? placementLines([{ replicas: sites.slice(0, replicas), spares: [], clients }])
       : [
-          `${placements === 1 ? "one placement" : `the best of ${whole(placements)} placements`}, for clients at ${plans[0]!.typed.sites ? where : "each replica"}`,
+          `${placements === 1 ? "one placement" : `the best of ${whole(placements)} ways to place the replicas`}, for clients at ${plans[0]!.typed.sites ? where : "each replica"}`,
         ]),
     ...nonDefault(plan),
-    ...(results.length === 0 ? ["closed forms: computed from the round trips, not measured"] : virtualTime(results)),
+    ...(results.length === 0
+      ? ["all latencies are estimated from the round trips, not simulated"]
+      : virtualTime(results)),
   ];
 };
 
@@ -108,7 +120,10 @@ const targetLegend = ({ thresholds }: Plan, groups: readonly Group[]): string[] 
   if (thresholds.length === 0) return [];
   return [
     `meets: whether ${thresholds.map(({ text }) => text).join(" and ")} held, with all regions up`,
-    ...(groups.some(({ row }) => row.target === "open") ? ["open: the sampling error reaches across the bound"] : []),
+    ...(groups.some(({ row }) => row.target === "open") ? ["open: too close to call, given the sampling error"] : []),
+    ...(groups.some(({ row }) => targetCell(row) === "pooled")
+      ? ["pooled: it held for all requests together, but not at every site"]
+      : []),
   ];
 };
 
@@ -136,18 +151,21 @@ const placementIn = ({ row }: Group): string => regionsIn(row.placement).join(",
 
 const placementsIn = (groups: readonly Group[]): string[] => distinct(groups.map(placementIn));
 
-const legend = (groups: readonly Group[], { by, placements }: Ranking): string[] => {
-  const p99 = hasRuns(groups) || by === "p99" ? "; p99: the highest of any site" : "";
-  const forms = groups
+const legend = (groups: readonly Group[], { by }: Ranking): string[] => {
+  const p99 = hasRuns(groups) || by === "p99" ? "; p99: the highest p99 of any site" : "";
+  const estimates = groups
     .filter(({ row }) => disagrees(row))
-    .map(
-      (group) => `${figure(group.row.theory.mean)} for ${placements === null ? describe(group) : `#${group.place}`}`,
-    );
+    .map(({ row, place, protocols }) => `${figure(row.theory.mean)} ms for row ${place} (${protocols.join(", ")})`);
   return [
-    `response latency in ms, all sites weighted equally${p99}`,
-    "f: tolerated failures; slowest: the mean at the slowest site",
-    ...(hasRuns(groups) && groups.some(({ row }) => !row.wasSimulated) ? ["~ closed form, not simulated"] : []),
-    ...(forms.length === 0 ? [] : [`* more than 10 % from the closed form, which is ${forms.join("; ")}`]),
+    "times are in ms; f: the number of replicas that may fail",
+    `mean: mean latency, averaged over sites${p99}`,
+    "slowest: mean latency at the slowest site",
+    ...(hasRuns(groups) && groups.some(({ row }) => !row.wasSimulated)
+      ? ["a row with parentheses is estimated from the round trips, not simulated"]
+      : []),
+    ...(estimates.length === 0
+      ? []
+      : [`the simulated mean is more than 10 % from what round trips alone predict: ${estimates.join("; ")}`]),
   ];
 };
 
@@ -189,10 +207,11 @@ const tableOf = (
   width: number,
 ): string => {
   const [{ results, by }, isSimulated] = [ranking, hasRuns(groups)];
-  const mean = (group: Group): string => {
-    const mark = disagrees(group.row) ? "*" : isSimulated && !group.row.wasSimulated ? "~" : "";
-    return hasNoReply(group.row) ? "no reply" : mark + latency("mean")(group);
-  };
+  const marked =
+    (name: "mean" | "p99") =>
+    (group: Group): string =>
+      isSimulated && !group.row.wasSimulated ? `(${latency(name)(group)})` : latency(name)(group);
+  const mean = (group: Group): string => (hasNoReply(group.row) ? "no reply" : marked("mean")(group));
   const leader = ({ leaders, row }: Group): string =>
     leaders.length === 0 ? "none" : leaders.length === row.placement.length ? "any" : listed(leaders);
   const limit = ({ row }: Group): string => limitCell(results.filter(({ replay }) => replay === row.replay)) || "–";
@@ -206,11 +225,7 @@ const tableOf = (
     ["read by", hasReads, ({ kinds }) => kinds.join("/")],
     ["f", true, ({ row }) => String(row.toleratedFailures ?? "?")],
     ["mean", true, mean],
-    [
-      "p99",
-      isSimulated || by === "p99",
-      (group) => (by === "p99" && isSimulated && !group.row.wasSimulated ? "~" : "") + latency("p99")(group),
-    ],
+    ["p99", isSimulated || by === "p99", by === "p99" ? marked("p99") : latency("p99")],
     ["read", isSplit, latency("read")],
     ["write", isSplit, latency("write")],
     ["slowest", true, latency("slowest")],

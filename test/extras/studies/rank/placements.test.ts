@@ -71,7 +71,7 @@ const within = (bound: string) =>
   });
 
 test("a target leads to a placement with a higher mean, or else to the nearest one", simulation, async () => {
-  expect((await within("210ms")).advice[0]).toMatch(/within the target, choose raft in .* leader at [DE]/);
+  expect((await within("210ms")).advice[0]).toMatch(/^To meet the target .*, choose raft in .* leader at [DE]/);
   expect((await within("150ms")).advice).toEqual([expect.stringMatching(/^No row meets the target.*: 200 ms for/)]);
 });
 
@@ -127,7 +127,7 @@ test(
   "a placement that is 3 % slower is advised if it is better after a loss, but none that is 6 % slower",
   simulation,
   async () => {
-    expect(await adviceWith(103)).toMatch(/raft in [CD], [CD] and A,.* too close to tell/);
+    expect(await adviceWith(103)).toMatch(/raft in [CD], [CD] and A,.* too close to call/);
     expect(await adviceWith(106)).toMatch(/raft in [^:]*B[^:]*: 100 ms/);
   },
 );
@@ -212,7 +212,7 @@ test("a slower row is advised if only that holds the target after a loss", simul
     [60, 500, 10, 0],
   ];
   const { advice } = await ranked({ topology: `${fileOf(rttMs)}@A`, replicas: "3", threshold: ["response.p99<100ms"] });
-  expect(advice[0]).toMatch(/holds after a failure too, choose raft in [CD], [CD] and A,/);
+  expect(advice[0]).toMatch(/holds after the loss of a region too, choose raft in [CD], [CD] and A,/);
   expect(advice[1]).toMatch(/^If the target need not hold .*: 10.0 ms.* is missed/);
 });
 
@@ -252,7 +252,7 @@ test("the advice says if a target holds after a loss only for all sites pooled",
     threshold: ["response.p50<100ms"],
   });
   expect(advice[0]).toMatch(
-    /after the loss of any region, but only for all sites pooled\. Without \w, it is missed at E/,
+    /after the loss of any region, but only for the requests of all sites together\. Without \w, it is missed at E/,
   );
 });
 
@@ -279,7 +279,7 @@ test("placements with gaps are passed over with one notice, but a gap between cl
   const { rows } = await ranked({ topology: `${topology}@A`, replicas: "2,3" }, "mean", "none");
   const placements = rows.map(({ placement }) => placement.toSorted().join(""));
   expect(new Set(placements.filter(({ length }) => length === 3))).toEqual(new Set(["ABC", "ABD"]));
-  expect(notices.filter((text) => text.includes("passed over"))).toEqual([expect.stringMatching(/C and D, E and A/)]);
+  expect(notices.filter((text) => text.includes("skipped"))).toEqual([expect.stringMatching(/C and D, E and A/)]);
   await expect(ranked({ topology: `${topology}@A`, replicas: "4" }, "mean", "none")).rejects.toThrow(
     /every placement of 4/,
   );
@@ -302,7 +302,7 @@ test("sites whose names have commas are ranked, and --sites takes their names or
 test("placements are counted without listing them, and too many are refused", async () => {
   expect(placementCount(["a", "a", "b", "b", "c"], 3)).toBe(5);
   const search = ranked({ topology: "fantoch-gcp-20", replicas: "9", protocol: ["all"] });
-  await expect(search).rejects.toThrow(/167,960 placements among 20 sites; allowed/);
+  await expect(search).rejects.toThrow(/167,960 placements among 20 sites, but rank can search at most/);
 });
 
 test("the replicas of a region are as near as in lan, and a scenario's steps reach them all", async () => {

@@ -58,7 +58,7 @@ const linesOf = (text: string): Record<string, string>[] => {
     .map((line) => line.split(/ {2,}/));
   return lines.map((cells) => Object.fromEntries(titles!.map((title, column) => [title, cells[column]!])));
 };
-const numberIn = (cell: string | undefined): number => Number(cell?.replaceAll(/[~*,]/g, ""));
+const numberIn = (cell: string | undefined): number => Number(cell?.replaceAll(/[(),]/g, ""));
 
 /** Returns every combination that a line of the table stands for. */
 const combinationsOf = (line: Record<string, string>, sites: readonly string[]): string[] => {
@@ -85,7 +85,8 @@ const lineIn = (sentence: string, lines: Record<string, string>[], sites: readon
   return line;
 };
 
-const checkTable = ({ rows }: Ranking, lines: Record<string, string>[], sites: readonly string[]) => {
+const checkTable = ({ rows }: Ranking, lines: Record<string, string>[], sites: readonly string[], text: string) => {
+  expect(text).not.toMatch(/[*~]/);
   const means = lines.map((line) => numberIn(line["mean"]));
   expect(means).toEqual(means.toSorted((a, b) => a - b));
   const shown = lines.flatMap((line) => combinationsOf(line, sites).map((name) => ({ name, line })));
@@ -101,8 +102,9 @@ const checkTable = ({ rows }: Ranking, lines: Record<string, string>[], sites: r
     return (
       Math.abs(numberIn(line["mean"]) - mean) > 0.016 * mean ||
       line["f"] !== String(toleratedFailures) ||
-      line["mean"]!.startsWith("*") !== (ratio < 0.9 && Math.abs(mean - theory.mean) > 0.15) ||
-      line["mean"]!.startsWith("~") !== (simulated === null && "p99" in line)
+      text.includes(`for row ${line["#"]} (${line["protocol"]})`) !==
+        (ratio < 0.9 && Math.abs(mean - theory.mean) > 0.15) ||
+      line["mean"]!.startsWith("(") !== (simulated === null && "p99" in line)
     );
   });
   expect(untrue).toEqual([]);
@@ -117,9 +119,9 @@ const expectLevel = (line: Record<string, string>, first: Record<string, string>
 const checkAdvice = ([first, second]: string[], lines: Record<string, string>[], sites: readonly string[]) => {
   const best = lineIn(first!, lines, sites);
   expectLevel(best, lines[0]!);
-  expect(first!.includes("too close to tell")).toBe(best["#"] !== "1");
-  expect(best["mean"]).not.toContain("~");
-  expect(first).toContain("p99" in best ? "in simulation" : "by closed form");
+  expect(first!.includes("too close to call")).toBe(best["#"] !== "1");
+  expect(best["mean"]).not.toContain("(");
+  expect(first).toContain("p99" in best ? "in simulation" : "estimated from the round trips");
   expect(first).toContain(`tolerating ${best["f"]} failure`);
   if (first!.includes("(reads")) expect(first).toContain(`(reads ${best["read"]} ms, writes ${best["write"]} ms)`);
   const safer = lines.find((line) => numberIn(line["f"]) > numberIn(best["f"]));
@@ -172,7 +174,7 @@ sampled(test, [40, 200])("the table and the advice are true of %i random matrice
       const ranking = await rank([plan], reads, simulated, scaled(await byClosedForm(plan, reads), factorOf));
       const { text, advice } = rankSummary([plan], ranking, Infinity);
       expect(text.endsWith(`\n\n${advice.join("\n")}`)).toBe(true);
-      checkTable(ranking, linesOf(text), sites);
+      checkTable(ranking, linesOf(text), sites, text);
       checkAdvice(advice, linesOf(text), sites);
     }),
     { seed: 1, numRuns },
@@ -196,6 +198,7 @@ test("three regions with reads fit in 80 columns, and CRAQ's slow writes show", 
       .flatMap((line) => line["protocol"]!.split(", "))
       .sort(),
   ).toEqual(plan.protocols.map(({ name }) => name).sort());
+  expect(linesOf(brief).map((line) => Number(line["#"]) - 1)).toEqual([...linesOf(brief).keys()]);
   expect(linesOf(text)[0]).toMatchObject({ protocol: "craq", mean: "23.4", write: "234", f: "1" });
   expect(text).toContain("\nraft +2: multipaxos, omnipaxos, raft\n");
 });
@@ -210,7 +213,9 @@ test("the header names options that are not at their defaults", async () => {
 test("advice warns of local reads, and there is none after a failed check or without replies", async () => {
   const plan = await planFor({ protocol: ["raft"], sites: regions, set: ["reads=0.9"] });
   const forms = await byClosedForm(plan, ["local", "lease"]);
-  expect(rankSummary([plan], forms).advice[1]).toMatch(/^Local reads are not linearizable; if you need that, .* lease/);
+  expect(rankSummary([plan], forms).advice[1]).toMatch(
+    /^Local reads are not linearizable; for linearizable reads, .* lease/,
+  );
   const adviceAfter = async (simulate: Simulate) =>
     rankSummary([plan], await rank([plan], ["lease"], "best", simulate)).advice;
   expect(await adviceAfter(scaled(forms, () => 1, { violations: [{ check: "ledger", detail: "lost" }] }))).toEqual([]);
