@@ -82,7 +82,13 @@ export default class Rank extends Command {
       set: runFlags.set,
     }),
     conflict: runFlags.conflict,
-    clients: { ...runFlags.clients, description: "clients per site; each waits for a reply before its next request" },
+    ...inGroup("load", {
+      clients: Flags.string({
+        default: runDefaults.clients,
+        helpValue: "N",
+        description: "clients per site; each waits for a reply before its next request",
+      }),
+    }),
     ...inGroup("simulation", {
       simulate: Flags.string({
         default: "best",
