@@ -44,8 +44,11 @@ export const ratesOf = (runs: readonly RunResult[]): Metric[] =>
 
 /** Where sites differ only their mean is ranked, and elsewhere only the pooled statistic. */
 function latency(noun: string, ofSites: Measure, pooled: Measure): Metric[] {
-  const of = (run: RunResult) => (sitesDiffer(run) ? null : pooled.of(run));
-  return [lowest(ofSites, `${noun} (mean of sites)`), lowest({ ...pooled, of }, noun)];
+  const onlyIf = (differ: boolean, measure: Measure): Measure => ({
+    ...measure,
+    of: (run) => (sitesDiffer(run) === differ ? measure.of(run) : null),
+  });
+  return [lowest(onlyIf(true, ofSites), `${noun} (mean of sites)`), lowest(onlyIf(false, pooled), noun)];
 }
 
 const medianLatencies = latency("median latency", siteP50Measure, p50Measure);
@@ -120,7 +123,7 @@ export const hadFailure = (run: RunResult): boolean =>
  */
 function usualMeasure(runs: readonly RunResult[]): string {
   if (runs.some(hadFailure)) return "longestWait";
-  if (runs.every(isBusy)) return ratesOf(runs).length > 1 ? "commitsPerSec" : "throughput";
+  if (runs.every(isBusy)) return ratesOf(runs).length > 1 && runs.every(({ transactions }) => transactions) ? "commitsPerSec" : "throughput";
   // Paired runs store the ratios of their medians.
   return runs.some(({ pairing }) => pairing) ? "response.p50" : "siteMean.mean";
 }

@@ -1,7 +1,7 @@
 /** The small tables that a paper has room for: throughput and latency, with a row for each series. */
 import { endingOf } from "../figures/figures.ts";
 import { pooled } from "../figures/theme.ts";
-import { mainMeasures, meanMeasureOf, type Measure, siteP50Measure, siteP99Measure } from "../series/measures.ts";
+import { mainMeasures, meanMeasureOf, type Measure, sitePercentilesOf } from "../series/measures.ts";
 import { plotted, withoutRefined } from "../series/plotted.ts";
 import { type Setting, suffix } from "../series/setting.ts";
 import { panelName, panelsOf, seriesOf, sweepPoints, titleOf, valuesOf, valueText } from "../series/sweep-points.ts";
@@ -15,7 +15,7 @@ const mostRows = 30;
 export function compactTables(whole: Setting, key: string | null): Table[] {
   const setting = plotted(withoutRefined(whole));
   if (setting === null) return [];
-  const shown = [...mainMeasures, siteP50Measure, siteP99Measure, meanMeasureOf(setting.runs)].filter((measure) =>
+  const shown = [...mainMeasures, ...sitePercentilesOf(setting.runs), meanMeasureOf(setting.runs)].filter((measure) =>
     setting.runs.some((run) => measure.of(withAnswersOnly(run)) !== null),
   );
   return key === null ? [mainTable(shown, setting)] : shown.flatMap((measure) => sweptTables(measure, key, setting));

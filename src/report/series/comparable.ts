@@ -3,6 +3,25 @@ import { type Conditions, conditions } from "../../bench/result/conditions.ts";
 import { readByIn, type RunResult } from "../../bench/result/result.ts";
 import { distinct } from "../list.ts";
 
+/** A protocol that lacks the chosen kind of read keeps its own, and an external system decides all of these itself. */
+const ownChoices = ["read-by", "durability", "leader"];
+
+/**
+ * Returns the run under whose conditions `run` is compared. The protocols of one command belong in one answer, so those that
+ * could not follow a flag join one that did. `siblings` are the runs of its result.
+ */
+export function representativeOf(run: RunResult, siblings: readonly RunResult[]): RunResult {
+  if (!run.ownReads && !run.external) return run;
+  const peers = siblings.filter(
+    (other) =>
+      !other.ownReads &&
+      (readByIn(other) === "local") === (readByIn(run) === "local") &&
+      varying([run.varied ?? {}, other.varied ?? {}]).length === 0 &&
+      varying([run, other].map(conditions)).every((key) => ownChoices.includes(key)),
+  );
+  return peers.find(({ external }) => !external) ?? peers[0] ?? run;
+}
+
 /**
  * Returns the conditions under which a run appears in figures. An external system has its own durability, which its
  * title states, so it joins our runs that match in everything else. A protocol that uses its own default kind of read

@@ -1,7 +1,7 @@
 /** Groups the runs of all results into settings, separately for sweeps and for plain runs. */
 import { type Conditions, conditions } from "../../bench/result/conditions.ts";
 import type { RunResult } from "../../bench/result/result.ts";
-import { comparedUnder, varying } from "./comparable.ts";
+import { comparedUnder, representativeOf, varying } from "./comparable.ts";
 import type { StyleAssignment } from "./style.ts";
 import { type PlacedRun, type Setting, settings } from "./setting.ts";
 import { allRuns, type MeasuredRun, measuredRuns, type Source } from "./source.ts";
@@ -35,7 +35,12 @@ export function plainSettings(sources: readonly Source[], styles: StyleAssignmen
   });
   const runs = allRuns(plain);
   return settings(
-    plain.flatMap(measuredRuns).map((run) => ({ run, conditions: comparedUnder(run.result, runs) })),
+    plain.flatMap((source) =>
+      measuredRuns(source).map((run) => ({
+        run,
+        conditions: comparedUnder(representativeOf(run.result, source.result.runs), runs),
+      })),
+    ),
     styles,
   );
 }
