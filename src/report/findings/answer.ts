@@ -13,7 +13,7 @@ import { type Metric, metricFor, metricIn, throughput } from "./metrics.ts";
 import { pairOrder, type Sides } from "./pair.ts";
 import { byPanel, byValue, type Point, pointsOf, runsAt, seriesAt, withoutBaselines } from "./points.ts";
 import { questionFor, titleFor } from "./question.ts";
-import { contenders, hasSingleLiveRuns, hasStopped, type Standing, standings } from "./rank.ts";
+import { contenders, hasSingleLiveRuns, hasStopped, hasWinner, type Standing, standings } from "./rank.ts";
 import { rankingOf } from "./reasons.ts";
 import { aboutPair, aboutPoint, aboutSingleRuns, type Sentence } from "./sentences.ts";
 
@@ -65,18 +65,22 @@ export function answerTo(asked: Asked, setting: Setting, key: string | null): An
   const isAboutRates = metric.measure.unit.endsWith("/s");
   // Clients in a closed loop are added to raise the throughput, so the answer shows it too.
   const addsRate = key === "clients" && !isAboutRates && !isMap && setting.runs.every(({ openLoop }) => !openLoop);
+  const areSingle = ranked.every((one) => hasSingleLiveRuns(one) && one.doubt!.reason === "singleRun");
   const sentencesAbout = (panel: readonly Point[]): Sentence[] => {
-    if (!ranked.every((one) => hasSingleLiveRuns(one) && one.doubt!.reason === "singleRun"))
-      return sentencesOn(metric, panel, points, asked.versus);
+    if (!areSingle) return sentencesOn(metric, panel, points, asked.versus);
     return panel.includes(points.at(-1)!) ? aboutSingleRuns(metric, ranked.at(-1)!) : [];
   };
   const partsOf = (): Part[] => {
     if (isMap) return [{ table: mapTable(metric, ranked), sentences: [] }];
     if (isSingle) return [{ table: null, sentences: metric.best === "shortest" ? sentencesOn(metric, points) : [] }];
-    return byPanel(points).flatMap((own) => [
-      ...(addsRate ? [{ table: tableOf(throughput, own, points), sentences: [] }] : []),
-      { table: tableOf(metric, own, points), sentences: sentencesAbout(own) },
-    ]);
+    return byPanel(points).flatMap((own) => {
+      const sentences = sentencesAbout(own);
+      const said = areSingle ? ranked.at(-1) : sentences.at(-1)?.standing;
+      return [
+        ...(addsRate ? [{ table: tableOf(throughput, own, points, said), sentences: [] }] : []),
+        { table: tableOf(metric, own, points, said), sentences },
+      ];
+    });
   };
   const replaced = `The plan asks for ${asked.measure}, which these runs did not measure.`;
   return {
@@ -104,9 +108,9 @@ const standingsAt = ({ measure }: Metric, some: readonly Point[], all: readonly 
   standings(measure, some, seriesAt(withoutBaselines(all)).length);
 
 /** The points of `--refine` would crowd a table. */
-function tableOf(metric: Metric, panel: readonly Point[], all: readonly Point[]): AnswerTable {
+function tableOf(metric: Metric, panel: readonly Point[], all: readonly Point[], said?: Standing): AnswerTable {
   const typed = panel.filter((point) => runsAt([point]).some(({ refined }) => !refined));
-  return answerTable(metric, standingsAt(metric, typed.length > 0 ? typed : panel, all));
+  return answerTable(metric, standingsAt(metric, typed.length > 0 ? typed : panel, all), said);
 }
 
 /** Returns the sentences on one `panel` among `all` points. `versus` has the names of a pair of protocols. */
@@ -119,7 +123,11 @@ export function sentencesOn(
   if (panel.some(({ entries }) => entries.some(hasStopped))) return survivors(withoutBaselines(panel));
   const axis = standingsAt(metric, panel, all);
   const sides = sidesOf(metric, axis, versus);
-  return [...(sides ? aboutPair(pairOrder(sides, axis)) : []), ...aboutPoint(metric, axis.at(-1)!)];
+  const onPair = sides ? aboutPair(pairOrder(sides, axis)) : [];
+  const last = axis.at(-1)!;
+  // A sentence on the last point would then only repeat a cell, or take the last word from the pair.
+  const isOneRow = axis.length > 1 && curvesIn(metric, axis).length === 1;
+  return isOneRow || (onPair.length > 0 && !hasWinner(last)) ? onPair : [...onPair, ...aboutPoint(metric, last)];
 }
 
 /** Without the pair that the plan names, only two curves make a pair. */

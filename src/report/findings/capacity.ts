@@ -3,10 +3,11 @@ import { boundFor, type Capacity, compareCapacities } from "../../bench/result/c
 import { distinct } from "../list.ts";
 import { throughputMeasure } from "../series/measures.ts";
 import type { Setting } from "../series/setting.ts";
-import { type AnswerTable, bestMark } from "../tables/answer.ts";
+import type { AnswerTable } from "../tables/answer.ts";
 import { duration, number } from "../text.ts";
 import { isBaseline } from "../verdict.ts";
 import type { Alert } from "./alerts.ts";
+import { keyOfMarks, markOf } from "./marks.ts";
 import { byPanel, type Point, pointsOf, seriesAt } from "./points.ts";
 import { standings } from "./rank.ts";
 import { doubtFor } from "./reasons.ts";
@@ -56,12 +57,12 @@ type Panel = Point & { readonly all: readonly Capacity[]; readonly lacking: read
 function tableOf({ all, lacking, ...point }: Panel, bound: string): AnswerTable {
   const reference = all.find(({ name, relativeTo }) => name === relativeTo)!;
   const isKnown = all.every(({ reachedBound }) => reachedBound);
-  const best = isKnown ? standings(throughputMeasure, [{ ...point, entries: all }])[0]!.best : [];
+  const [standing] = isKnown ? standings(throughputMeasure, [{ ...point, entries: all }]) : [];
   const rows = all
     .toSorted((a, b) => b.opsPerSec - a.opsPerSec)
     .map((one) => [
       one.name,
-      (best.some(({ name }) => name === one.name) ? bestMark.sign : "") + rateOf(one),
+      (standing ? markOf(one.name, standing) : "") + rateOf(one),
       one.reachedBound && reference.reachedBound ? estimateOf(one) : "–",
     ]);
   const interval = all.some((one) => one !== reference && one.lead.interval) ? " [95 % interval]" : "";
@@ -73,7 +74,7 @@ function tableOf({ all, lacking, ...point }: Panel, bound: string): AnswerTable 
       ...rows,
       ...lacking.map(({ name }) => [name, "–", "–"]),
     ],
-    notes: best.length > 0 ? [bestMark.note] : [],
+    notes: standing?.doubt === null ? keyOfMarks([standing]) : [],
   };
 }
 

@@ -123,7 +123,8 @@ export const hadFailure = (run: RunResult): boolean =>
  */
 function usualMeasure(runs: readonly RunResult[]): string {
   if (runs.some(hadFailure)) return "longestWait";
-  if (runs.every(isBusy)) return ratesOf(runs).length > 1 && runs.every(({ transactions }) => transactions) ? "commitsPerSec" : "throughput";
+  if (runs.every(isBusy))
+    return ratesOf(runs).length > 1 && runs.every(({ transactions }) => transactions) ? "commitsPerSec" : "throughput";
   // Paired runs store the ratios of their medians.
   return runs.some(({ pairing }) => pairing) ? "response.p50" : "siteMean.mean";
 }

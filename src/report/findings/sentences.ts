@@ -5,7 +5,7 @@ import type { Finding } from "./finding.ts";
 import type { Metric } from "./metrics.ts";
 import type { Order, PairOrder } from "./pair.ts";
 import { at, atValues, located, type Point, shownValue, withPanels } from "./points.ts";
-import { atLeast, type Contender, exactly, leadIn, reasonsAmong, type Standing, valueText } from "./rank.ts";
+import { atLeast, type Contender, exactly, leadIn, type Standing, valueText, whyUndecided } from "./rank.ts";
 import { doubtFor, doubtText } from "./reasons.ts";
 import { capitalized, list, phrase, range } from "./words.ts";
 
@@ -46,7 +46,7 @@ function claimAt({ measure, noun, best: superlative }: Metric, standing: Standin
     return `${namesOf(best)} ${best.length > 1 ? "have" : "has"} ${top}, ${withUnit(best[0]!)}${margin}`;
   }
   const equals = [...Map.groupBy(best, withUnit)];
-  const [reason] = reasonsAmong(best);
+  const [reason] = best.flatMap((one) => whyUndecided(standing, one) ?? []);
   if (reason !== undefined) {
     const named = best.map((one) => `${one.name} (${withUnit(one)})`);
     const runs = best.flatMap((one) => one.runs);

@@ -1,20 +1,11 @@
 /** The tables of an answer: one metric for each series and point, or the winners of each point. */
 import { isStall } from "../../bench/result/metric.ts";
+import { keyOfMarks, markOf } from "../findings/marks.ts";
 import type { Metric } from "../findings/metrics.ts";
-import { byPanel, byValue, type Point, runsAt, seriesAt, shownValue, withPanels } from "../findings/points.ts";
-import {
-  contenders,
-  hasStopped,
-  medians,
-  reasonsAmong,
-  type Standing,
-  toleratedBy,
-  valueText,
-} from "../findings/rank.ts";
-import { doubtFor, doubtText } from "../findings/reasons.ts";
+import { byPanel, byValue, type Point, seriesAt, shownValue, withPanels } from "../findings/points.ts";
+import { contenders, hasStopped, medians, type Standing, toleratedBy, valueText } from "../findings/rank.ts";
 import { keyOfMap, winnersOf } from "../findings/winners.ts";
 import { capitalized, phrase } from "../findings/words.ts";
-import { distinct } from "../list.ts";
 import { titleOf, withUnit } from "../series/sweep-points.ts";
 import { isBaseline } from "../verdict.ts";
 import { plainCell, plainColumn, type Table } from "./table.ts";
@@ -39,12 +30,10 @@ export const gridOf = ({
   ...(words && { words }),
 });
 
-export const bestMark = { sign: "*", note: "* the best of its column, or too close to it to tell" };
-
 const headingOf = (point: Point): string => withUnit(point.key!, shownValue(point));
 
-/** `ranked` are the points of one panel. */
-export function answerTable(metric: Metric, ranked: readonly Standing[]): AnswerTable {
+/** `ranked` are the points of one panel. A sentence describes the standing that is `said`. */
+export function answerTable(metric: Metric, ranked: readonly Standing[], said?: Standing): AnswerTable {
   // In a single row, the marks would seem to compare the columns.
   const columns = curvesIn(metric, ranked).length > 1 ? ranked : ranked.map((one) => ({ ...one, best: [] }));
   const { measure, noun } = metric;
@@ -57,12 +46,6 @@ export function answerTable(metric: Metric, ranked: readonly Standing[]): Answer
     key && `by ${titleOf(key)}`,
     isRepeated && "medians of the repeats",
   ];
-  const flaws = distinct(columns.flatMap(({ flawed }) => flawed.map(({ flaw }) => flaw!)));
-  // A sentence explains the last column, unless it is about an outage.
-  const unsaid = points.some(({ entries }) => entries.some(hasStopped)) ? columns : columns.slice(0, -1);
-  const said = unsaid === columns ? undefined : columns.at(-1)!.doubt?.reason;
-  const doubts = unsaid.flatMap(({ doubt }) => (doubt?.reason === said ? [] : (doubt ?? [])));
-  const ties = unsaid.flatMap(({ best }) => reasonsAmong(best).slice(0, 1));
   return {
     title: title.filter(Boolean).join(", "),
     cells: [
@@ -72,12 +55,7 @@ export function answerTable(metric: Metric, ranked: readonly Standing[]): Answer
         ...cells,
       ]),
     ],
-    notes: [
-      ...(columns.some(({ best }) => best.length > 0) ? [bestMark.note] : []),
-      ...distinct(ties).map((reason) => `columns with several *: ${doubtText(doubtFor(reason, runsAt(points)))}`),
-      ...flaws.map((flaw) => `† ${doubtFor(flaw, runsAt(points)).verdict}`),
-      ...distinct(doubts.map((doubt) => `columns without *: ${doubtText(doubt)}`)),
-    ],
+    notes: keyOfMarks(columns, said),
   };
 }
 
@@ -104,12 +82,11 @@ export function curvesIn({ measure }: Metric, columns: readonly Standing[]) {
     );
 }
 
-function cellOf(measure: Metric["measure"], name: string, { point, best, flawed }: Standing): string {
-  const own = point.entries.filter((one) => one.name === name);
+function cellOf(measure: Metric["measure"], name: string, standing: Standing): string {
+  const own = standing.point.entries.filter((one) => one.name === name);
   if (own.some(hasStopped)) return "stopped";
   const [found] = contenders(measure, own);
-  const isIn = (some: Standing["best"]): boolean => some.some((one) => one.name === name);
-  return found === undefined ? "–" : (isIn(best) ? bestMark.sign : isIn(flawed) ? "†" : "") + valueText(found);
+  return found === undefined ? "–" : markOf(name, standing) + valueText(found);
 }
 
 /** The map has a row for each panel, and a column for each value of the key. */

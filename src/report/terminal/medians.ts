@@ -1,4 +1,5 @@
 /** Formats the repeats of a run as one row: medians, their spread, and the speed relative to the fastest protocol. */
+import { bestNote, marks } from "../findings/marks.ts";
 import { bestFirst, contenders } from "../findings/rank.ts";
 import { doubtFor } from "../findings/reasons.ts";
 import { bounded, range } from "../findings/words.ts";
@@ -6,8 +7,7 @@ import { distinct } from "../list.ts";
 import { p50Measure, siteP50Measure, sitesDiffer, throughputMeasure } from "../series/measures.ts";
 import { rankable, shownRepeats } from "../../bench/result/accidents.ts";
 import { fewestForInterval, spreadName, spreadOver } from "../series/spread.ts";
-import { leadOf, notable } from "../../bench/result/lead.ts";
-import { percent } from "../../bench/result/percent.ts";
+import { leadOf } from "../../bench/result/lead.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import { figure } from "./table.ts";
 import type { Form } from "./terminal.ts";
@@ -68,13 +68,14 @@ export const relativeSpeeds = (rows: readonly (readonly RunResult[])[]): { cells
     if (one === undefined || one.isLowerBound) return "–";
     const { kind, reason, ratio } = leadOf(one, best);
     const speed = (isOpen ? 1 / ratio : ratio).toFixed(2);
-    if (one === best || kind === "behind") return speed;
-    reasons.push(reason ? doubtFor(reason, one.runs).verdict : `a tie within ${percent(notable)}`);
-    return `~${speed}`;
+    if (one === best || kind === "level") return marks.best + speed;
+    if (reason === undefined) return speed;
+    reasons.push(`${marks.undecided} ${doubtFor(reason, one.runs).verdict}`);
+    return marks.undecided + speed;
   });
   const latency = measure.pooled ? "response p50" : "response p50 (mean of sites)";
   const ratio = isOpen
     ? `${latency} of ${best.name} divided by that of the row`
     : `throughput as a ratio to ${best.name}`;
-  return { cells, note: [`relative: ${ratio}`, ...distinct(reasons)].join("; ~ ") };
+  return { cells, note: [`relative: ${ratio}`, bestNote, ...distinct(reasons)].join("; ") };
 };

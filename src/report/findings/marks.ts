@@ -1,0 +1,34 @@
+/** The marks before the cells of a ranked table. Each has the same meaning in all tables. */
+import { distinct } from "../list.ts";
+import { runsAt } from "./points.ts";
+import { type Standing, whyUndecided } from "./rank.ts";
+import { doubtFor, doubtText } from "./reasons.ts";
+
+export const marks = { best: "*", undecided: "~", flawed: "†" };
+
+export const bestNote = `${marks.best} the best of its column, or level with it`;
+
+export function markOf(name: string, standing: Standing): string {
+  const one = standing.best.find((each) => each.name === name);
+  if (one !== undefined) return whyUndecided(standing, one) === null ? marks.best : marks.undecided;
+  return standing.flawed.some((each) => each.name === name) ? marks.flawed : "";
+}
+
+const reasonsIn = (standing: Standing) => standing.best.flatMap((one) => whyUndecided(standing, one) ?? []);
+
+/** Explains the marks of these columns. A sentence gives the reasons for the standing that is `said`. */
+export function keyOfMarks(columns: readonly Standing[], said?: Standing): string[] {
+  const runs = runsAt(columns.map(({ point }) => point));
+  const known = said ? [said.doubt?.reason, ...reasonsIn(said).slice(0, 1)] : [];
+  const reasons = distinct(columns.flatMap(reasonsIn));
+  const why = reasons.filter((one) => !known.includes(one)).map((one) => doubtText(doubtFor(one, runs)));
+  const undecided = `${marks.undecided} the runs could not decide between this and the best`;
+  const flaws = distinct(columns.flatMap(({ flawed }) => flawed.map(({ flaw }) => flaw!)));
+  const doubts = columns.flatMap(({ doubt }) => (doubt && !known.includes(doubt.reason) ? doubtText(doubt) : []));
+  return [
+    ...(columns.some(({ best }) => best.length > 0) ? [bestNote] : []),
+    ...(reasons.length > 0 ? [undecided + (why.length > 0 ? `: ${why.join(". Elsewhere: ")}` : "")] : []),
+    ...flaws.map((flaw) => `${marks.flawed} ${doubtFor(flaw, runs).verdict}`),
+    ...distinct(doubts).map((doubt) => `columns without ${marks.best}: ${doubt}`),
+  ];
+}
