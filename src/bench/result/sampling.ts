@@ -1,12 +1,13 @@
 /** Estimates from a run's own requests how far another seed could move its figures. */
 import type { Histogram } from "hdr-histogram-js";
+import type { Micros } from "../../sdk/core/ids.ts";
 import { byChance } from "./interval.ts";
 import type { RunResult, SiteResult } from "./result.ts";
 
 /** The upper bound is null if the requests were too few to give one. */
 type Bounds = readonly [low: number, high: number | null];
 
-/** Bounds of the response latency in ms, at two standard errors of independent requests. Older results lack them. */
+/** Bounds of the response latency in ms, at two standard errors. Older results lack them. */
 export type Sampling = Readonly<
   Record<"mean" | "p50" | "p99", Bounds> & Partial<Record<"p90" | "p95" | "p999", Bounds>>
 >;
@@ -15,22 +16,30 @@ const sampled = ["mean", "p50", "p90", "p95", "p99", "p999"] as const;
 
 const standardErrors = 2;
 
+/** With 95 % confidence, an event that never happened is expected at most three times. */
+const unseenLosses = 3;
+
 /**
  * A percentile's error is one of rank. Its bounds are therefore equal where the distribution is flat, and far apart
  * beside a step, such as that from a fast path to a slow one.
+ *
+ * If the network loses packets, `sharedFor` is the measured time. Requests that are under way together then share
+ * their packets and their delays, so they count as one sample. Little's law gives their number.
  */
-export const samplingOf = (latencies: Histogram): Sampling => {
-  const count = latencies.totalCount;
-  if (count === 0) return { mean: [0, null], p50: [0, null], p99: [0, null] };
+export const samplingOf = (latencies: Histogram, sharedFor: Micros | null = null): Sampling => {
+  const { totalCount, mean, stdDeviation } = latencies;
+  if (totalCount === 0) return { mean: [0, null], p50: [0, null], p99: [0, null] };
+  const count = sharedFor === null ? totalCount : Math.max(1, Math.min(totalCount, sharedFor / mean));
   const at = (share: number): number => inMs(latencies.getValueAtPercentile(100 * share));
   const around = (share: number): Bounds => {
     const error = standardErrors * Math.sqrt((share * (1 - share)) / count);
     return [share < error ? 0 : at(share - error), share + error > 1 ? null : at(share + error)];
   };
-  const { mean, stdDeviation } = latencies;
   const error = (standardErrors * stdDeviation) / Math.sqrt(count);
+  // A run that happened to lose nothing has no deviation. It may have missed a few losses, each about as long as a request.
+  const unseen = sharedFor === null ? 0 : (unseenLosses * mean) / count;
   return {
-    mean: [inMs(Math.max(0, mean - error)), inMs(mean + error)],
+    mean: [inMs(Math.max(0, mean - error)), inMs(mean + Math.max(error, unseen))],
     p50: around(0.5),
     p90: around(0.9),
     p95: around(0.95),

@@ -157,11 +157,11 @@ const clientsOf = (plan: Plan, outcome: Outcome, timeline: RunResult["timeline"]
     throughputOpsPerSec: perSecond(completed),
     timeline,
     latencyMs,
-    sampling: samplingOf(recorder.latencies("response")),
+    sampling: samplingOf(recorder.latencies("response"), sharedFor(plan, outcome)),
     throughputByOperation: { read: perSecond(reads), write: perSecond(completed - reads) },
     ...(plan.transactions && { transactions: transactionResultOf(recorder.counts, perSecond) }),
     sites: plan.sites.map((name, site) => ({
-      ...siteResult(plan, recorder, name, site, perSecond),
+      ...siteResult(plan, outcome, name, site),
       ...(recorder.unanswered.length > 0 && { unanswered: recorder.unanswered[site] ?? 0 }),
       ...(healthy && { healthy: healthy.includes(site) }),
     })),
@@ -357,23 +357,24 @@ const openLoopResult = (
   coordinatedMs: summarize(recorder.total("coordinated")),
 });
 
-const siteResult = (
-  { topology, replicas, spares }: Plan,
-  recorder: Recorder,
-  name: string,
-  site: number,
-  perSecond: (count: number) => number,
-): SiteResult => ({
-  site: name,
-  replica: site < replicas + spares ? site : null,
-  throughputOpsPerSec: perSecond(recorder.histogram("response", site).totalCount),
-  latencyMs: latencies(recorder, site),
-  sampling: samplingOf(recorder.latencies("response", site)),
-  floorMs:
-    topology === null || (site >= replicas && !clientSites(topology, replicas).includes(site))
-      ? null
-      : nearestMajority(topology, replicas, site) / 1000,
-});
+const sharedFor = ({ harness, scenario }: Plan, { measured }: Outcome) =>
+  harness.packetLoss > 0 || scenario?.steps.some(({ fault }) => fault.type === "loss") ? measured : null;
+
+const siteResult = (plan: Plan, outcome: Outcome, name: string, site: number): SiteResult => {
+  const { topology, replicas, spares } = plan;
+  const { recorder } = outcome;
+  return {
+    site: name,
+    replica: site < replicas + spares ? site : null,
+    throughputOpsPerSec: perSecondIn(outcome)(recorder.histogram("response", site).totalCount),
+    latencyMs: latencies(recorder, site),
+    sampling: samplingOf(recorder.latencies("response", site), sharedFor(plan, outcome)),
+    floorMs:
+      topology === null || (site >= replicas && !clientSites(topology, replicas).includes(site))
+        ? null
+        : nearestMajority(topology, replicas, site) / 1000,
+  };
+};
 
 /** Summarizes the latencies of one site, or of all. */
 const latencies = (recorder: Recorder, site?: number): Latencies => {
