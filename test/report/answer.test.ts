@@ -290,7 +290,7 @@ test.each([
   [true, "latency", []],
   [false, "replica", []],
 ])("costs that are borrowed: %s, with the limit %s, give the alerts %j", (borrowed, by, kinds) => {
-  const costs = { name: "x", source: "y", micros: { inputs: 1 }, borrowed };
+  const costs = { name: "x", source: "y", micros: { inputs: 0 }, borrowed };
   const runs = [0, 1].map((id) => run(id, { costs, limit: { by, detail: "" } }));
   const { alerts } = answerOf(resultOf(...runs));
   expect(alerts).toEqual(kinds.map((kind) => ({ kind, text: expect.stringContaining("--plan capacity") })));
@@ -312,15 +312,11 @@ test("a plan's question gives way, with an alert, if the runs lack its measure",
   expectTexts([answer.question, ...alertsIn(answer)], /mean latency.*conflict rate/, /commitsPerSec/);
 });
 
-test("a single series gets its last value, and a title names its key in words", () => {
+test("a single series gets no sentence that repeats a cell, and a title names its key in words", () => {
   const runs = [100, 400, 200].map((throughputOpsPerSec, at) =>
     run(0, { throughputOpsPerSec, varied: { phase2Quorum: at + 1 } }),
   );
   const result = decidedBy("throughput", runs);
-  expectTexts(
-    [said(result)[0], answerOf(result).question, sectionsOf(sourceOf(result))[0].title],
-    / 3\b.* 200 ops.s/,
-    /phase-2 quorum/,
-    /phase2Quorum/,
-  );
+  expect(said(result)).toEqual([]);
+  expectTexts([answerOf(result).question, sectionsOf(sourceOf(result))[0].title], /phase-2 quorum/, /phase2Quorum/);
 });

@@ -71,8 +71,9 @@ export function checkClaims({ parts, isMap, isUnranked }: Answer, result: Result
     const own = runs.filter(({ varied }) => varied!["batch"] === batches[panel]);
     if (series > 1 && said.length === batches.length) checkTable(part, own, key, sweep!.measure!, claim);
     const last = values.findLast((x) => own.some(({ varied }) => varied![key] === x));
-    if (series > 1 && values.length > 1 && typeof last === "number")
-      claim("last point", part.sentences.at(-1)!.standing!.point.x === last);
+    const { standing } = part.sentences.at(-1)!;
+    if (standing && series > 1 && values.length > 1 && typeof last === "number")
+      claim("last point", standing.point.x === last);
   }
   return { checked, wrong };
 }
@@ -125,15 +126,21 @@ function checkTable(
   claim: Claim,
 ) {
   const columns = [...Map.groupBy(runs, ({ varied }) => varied![key])].sort(([a], [b]) => +a! - +b! || 0);
-  const best = sentences.at(-1)!.standing!.best.map((one) => one.runs[0]!.title);
+  const best = sentences.at(-1)!.standing?.best.map((one) => one.runs[0]!.title);
   for (const title of new Set(runs.map((run) => run.title))) {
     const [[, ...cells], ...others] = table!.cells.filter(([names]) => names!.includes(title));
     const expected = columns.map(([, own]) =>
       own.flatMap((run) => (run.title === title ? measured(measure, run) : [])),
     );
-    const numbers = cells.map((cell) => Number(cell.replaceAll(/[*,]/g, "")));
+    const numbers = cells.map((cell) => Number(cell.replaceAll(/[*~,]/g, "")));
     claim("cell", others.length === 0 && String(numbers) === String(expected.map((values) => printed(middle(values)))));
-    claim("mark", cells.at(-1)!.startsWith("*") === (table!.cells.length > 2 && best.includes(title)));
+    if (best) claim("mark", /^[*~]/.test(cells.at(-1)!) === (table!.cells.length > 2 && best.includes(title)));
+  }
+  for (const index of columns.keys()) {
+    const starred = table!.cells.map((row) => row[index + 1]!).filter((cell) => cell.startsWith("*"));
+    const values = starred.map((cell) => Number(cell.replaceAll(/[*,]/g, "")));
+    // Level means within 5 %, and the cells are rounded.
+    claim("mark", Math.min(...values) >= 0.94 * Math.max(...values));
   }
 }
 

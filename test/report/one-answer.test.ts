@@ -80,7 +80,7 @@ sampled(test, [100, 400])(
         const reason = lead.reason && lead.reason !== "noise" ? doubtFor(lead.reason, runs).verdict : undefined;
         const { table, sentences } = partOf(name, runs);
         const [{ standing, text }] = sentences;
-        const marked = table.cells.flatMap(([who, cell]) => (cell.startsWith("*") ? who.split(", ") : []));
+        const marked = table.cells.flatMap(([who, cell]) => (/^[*~]/.test(cell) ? who.split(", ") : []));
         const best = standing.best.map((one) => one.name);
         expect(best.length === 1 ? best[0] : undefined).toBe(winner);
         expect(marked.sort()).toEqual(table.cells.length > 2 ? best.sort() : []);
@@ -96,7 +96,7 @@ sampled(test, [100, 400])(
       const isDecided =
         experiment.design === "paired"
           ? /^protocol-1 +(better|worse) /m.test(texts[1])
-          : !relativeSpeeds([a, b]).cells.join().includes("~");
+          : relativeSpeeds([a, b]).cells.some((cell) => !/^[*~]/.test(cell));
       expect(isDecided).toBe(lead.kind === "ahead" || lead.kind === "behind");
     });
     fc.assert(property, { seed: 1, numRuns });

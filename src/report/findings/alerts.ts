@@ -15,6 +15,7 @@ export interface Alert {
   readonly kind:
     | Caveat["kind"]
     | "outage"
+    | "assumption"
     | "measure"
     | "capacity"
     | "split"
@@ -26,7 +27,15 @@ export interface Alert {
 }
 
 /** These explain the result, and are no reason to doubt it. */
-const plainKinds: readonly Alert["kind"][] = ["fastPath", "split", "borrowedCosts", "unbounded", "cores", "remedy"];
+const plainKinds: readonly Alert["kind"][] = [
+  "assumption",
+  "fastPath",
+  "split",
+  "borrowedCosts",
+  "unbounded",
+  "cores",
+  "remedy",
+];
 
 export const isDoubt = ({ kind }: Alert): boolean => !plainKinds.includes(kind);
 

@@ -1,6 +1,7 @@
 /** The answer to an experiment's question. The terminal, the page, findings.md and papers only format it. */
 import type { Asked } from "../../bench/sweep/plan-file.ts";
 import { median } from "../list.ts";
+import { assumptionsOf } from "../series/assumptions.ts";
 import { p50Measure, p99Measure, sitesDiffer, throughputMeasure } from "../series/measures.ts";
 import { briefPhrases } from "../series/phrases.ts";
 import type { Setting } from "../series/setting.ts";
@@ -90,6 +91,7 @@ export function answerTo(asked: Asked, setting: Setting, key: string | null): An
     metric,
     alerts: [
       ...outages(withTolerances(all)),
+      ...assumptionsOf(setting.runs).map((text) => ({ kind: "assumption", text }) as const),
       ...(capacity?.alerts ?? []),
       ...(isReplaced ? [{ kind: "measure", text: replaced } as const] : []),
       ...(isUnranked

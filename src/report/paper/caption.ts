@@ -2,6 +2,7 @@
 import type { RunResult } from "../../bench/result/result.ts";
 import { capitalized } from "../findings/words.ts";
 import { distinct } from "../list.ts";
+import { assumptionsOf } from "../series/assumptions.ts";
 import { namedSeries, warningNotes } from "../series/notes.ts";
 import { mainPhrases } from "../series/phrases.ts";
 import type { Setting } from "../series/setting.ts";
@@ -19,6 +20,7 @@ export function inBrief(setting: Setting): string[] {
   const doubts = doubtsIn(setting);
   return [
     capitalized(mainPhrases(setting.runs, conditionsRoom).phrases.join("; ")),
+    ...assumptionsOf(setting.runs),
     ...(toleranceKey(series.map(({ runs }) => runs)).length > 0 ? ["Labels give f, the tolerated failures"] : []),
     ...(doubts.length > 0 ? [`Warning: ${doubts.join("; ")}`] : []),
     ...series.flatMap(({ name, runs }) => failures(name, runs)),

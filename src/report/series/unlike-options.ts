@@ -3,11 +3,20 @@ import type { RunResult } from "../../bench/result/result.ts";
 import { detectionTimesOf } from "../../bench/result/failure-detection.ts";
 import { distinct } from "../list.ts";
 
-/**
- * Returns entries such as "preVote=false (Raft), preVote=true (MultiPaxos)". It omits options that a sweep varies,
- * because its points show them.
- */
-export function unlikeOptions(runs: readonly RunResult[]): string[] {
+export interface UnlikeOption {
+  readonly name: string;
+  /** Each setting, such as "preVote=false", with the titles of the protocols that have it. */
+  readonly settings: readonly { readonly setting: string; readonly titles: readonly string[] }[];
+}
+
+/** Returns entries such as "preVote=false (Raft), preVote=true (MultiPaxos)". */
+export const unlikeOptions = (runs: readonly RunResult[]): string[] =>
+  unlikeOptionsIn(runs).map(({ settings }) =>
+    settings.map(({ setting, titles }) => `${setting} (${titles.join(", ")})`).join(", "),
+  );
+
+/** Omits options that a sweep varies, because its points show them. */
+export function unlikeOptionsIn(runs: readonly RunResult[]): UnlikeOption[] {
   const names = distinct(runs.flatMap(({ options }) => Object.keys(options)));
   // Protocols count their timeouts differently, so equal terms can need different values.
   const soonest = distinct(runs.flatMap((run) => ("electionTimeout" in run.options ? [detectionTimesOf(run)[0]] : [])));
@@ -23,10 +32,8 @@ export function unlikeOptions(runs: readonly RunResult[]): string[] {
         const values = distinct(own.map(({ options }) => options[name]));
         return { title: own[0]!.title, setting: `${name}=${values.join(" or ")}` };
       });
-      const titles = Map.groupBy(settings, ({ setting }) => setting);
-      if (titles.size < 2) return [];
-      return [
-        [...titles].map(([setting, own]) => `${setting} (${own.map(({ title }) => title).join(", ")})`).join(", "),
-      ];
+      const groups = [...Map.groupBy(settings, ({ setting }) => setting)];
+      if (groups.length < 2) return [];
+      return { name, settings: groups.map(([setting, own]) => ({ setting, titles: own.map(({ title }) => title) })) };
     });
 }

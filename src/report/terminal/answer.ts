@@ -14,7 +14,7 @@ import type { AnswerTable } from "../tables/answer.ts";
 import { lines } from "../text.ts";
 import { briefVerdict } from "./brief-verdict.ts";
 import { briefWarnings } from "./brief-warnings.ts";
-import { changedOptions, differingOptions } from "./header.ts";
+import { changedOptions } from "./header.ts";
 import { paragraph, type Said } from "./summary.ts";
 import { table } from "./table.ts";
 import { folded, type Form, prose, red, terminalWidth } from "./terminal.ts";
@@ -39,12 +39,15 @@ const alertsIn = (answers: readonly Answer[], applies: (kind: Alert["kind"]) => 
       .map((alert) => prose(isDoubt(alert) ? `! ${alert.text}` : alert.text, width)),
   );
 
+/** These stand before the numbers that they qualify. */
+const opening: readonly Alert["kind"][] = ["outage", "assumption"];
+
 /** `run` has its own table and warnings, so it needs only the sentences and a few kinds of alert. */
 export const answerOfRun = (answers: readonly Answer[]): Said => {
   const sentences = answers.flatMap(sentencesIn);
   return {
     lines: [
-      ...alertsIn(answers, (kind) => ["outage", "borrowedCosts", "cores"].includes(kind), terminalWidth()),
+      ...alertsIn(answers, (kind) => [...opening, "borrowedCosts", "cores"].includes(kind), terminalWidth()),
       ...sentences.map(({ text }) => wrapped(text, terminalWidth())),
     ],
     reasons: sentences.flatMap(({ standing }) => standing?.doubt?.reason ?? []),
@@ -63,12 +66,12 @@ export function answerScreen(result: ResultFile, form: Form = "brief"): string {
       wrapped(answer.question),
       ...lines(answer.conditions, " · ", width).map((line) => wrapped(line)),
       ...(incomplete ? ["! Incomplete: runs are missing."] : []),
-      ...alertsIn([answer], (kind) => kind === "outage", width),
+      ...alertsIn([answer], (kind) => opening.includes(kind), width),
     ].join("\n"),
     ...answer.parts.flatMap(partOf),
   ]);
   const doubts = [
-    ...alertsIn(answers, (kind) => kind !== "outage" && !saidElsewhere.includes(kind), width),
+    ...alertsIn(answers, (kind) => !opening.includes(kind) && !saidElsewhere.includes(kind), width),
     ...(form === "brief" ? [...briefWarnings(runs, width), ...termsOf(runs).map((text) => prose(text, width))] : []),
     ...[...missedThresholds(runs), ...withoutFaults(runs)].map(({ tone, text }) =>
       tone === "bad" ? red(prose(text, width)) : prose(text, width),
@@ -81,7 +84,6 @@ export function answerScreen(result: ResultFile, form: Form = "brief"): string {
 const termsOf = (runs: readonly RunResult[]): string[] => [
   ...distinct(runs.flatMap(({ chosen }) => (chosen === undefined ? [] : `chosen to fit your flags: ${chosen}`))),
   ...changedOptions(runs),
-  ...differingOptions(runs, "brief"),
   ...[varyingTolerance, traitorNotes, routingNotes, execNotes].flatMap((notesOf) =>
     notesOf(namedByProtocol(runs)).map((text) => `! ${text}`),
   ),

@@ -2,6 +2,7 @@
 import { electedText } from "../findings/elections.ts";
 import { doubtFor, doubtText } from "../findings/reasons.ts";
 import { distinct } from "../list.ts";
+import { noBatching } from "../series/assumptions.ts";
 import { virtualTime } from "../series/simulated.ts";
 import { caveatsOf, execNotes, lockstepNote, optionsNote, type NamedRuns } from "../../bench/result/caveats.ts";
 import {
@@ -64,7 +65,7 @@ const pointText = (comparison: PointComparison, sides: Sides): string => {
     ...optionsNote(withUnits(sides)),
     ...execNotes(sides),
     ...(differences.length === 0 ? [] : [`options differ: ${differences.map(differenceText).join("; ")}`]),
-    ...virtualTime(sides.flatMap(({ runs }) => runs)),
+    ...[virtualTime, noBatching].flatMap((notesOf) => notesOf(sides.flatMap(({ runs }) => runs))),
   ];
   const isLimited = sides.some(({ runs }) => runs.some(({ limit }) => limit));
   const below = [

@@ -41,7 +41,7 @@ export const header = (runs: readonly RunResult[], more: readonly string[] = [],
     ...distinct(
       runs.filter(({ external, exec }) => external && !exec).map(({ title }) => `${title}: seen by its clients alone`),
     ),
-    ...differingOptions(runs, form),
+    ...(isBrief ? [] : unlikeOptions(runs).map((line) => `options differ: ${line}`)),
     ...toleranceLine(runs),
     ...[traitorNotes, detectionNote, multicastNote, routingNotes, execNotes, generatorsNote, clientsNote].flatMap(
       (notesOf) => notesOf(namedByProtocol(runs)),
@@ -55,12 +55,6 @@ export const header = (runs: readonly RunResult[], more: readonly string[] = [],
 
 export const changedOptions = (runs: readonly RunResult[]): string[] =>
   optionsNote(withUnits(namedByProtocol(runs.map(withoutConflict))));
-
-/** The defaults in which protocols differ concern elections, and the list of non-default options has the rest. */
-export const differingOptions = (runs: readonly RunResult[], form: Form): string[] =>
-  form === "brief" && !runs.some(({ faults }) => faults)
-    ? []
-    : unlikeOptions(runs).map((line) => `options differ: ${line}`);
 
 /**
  * A live run with a scenario cannot wait for the compiler, the repeats of a fault warm up for different times, and a crash

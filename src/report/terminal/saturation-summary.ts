@@ -6,6 +6,7 @@ import type { Knee, ResultFile, RunResult } from "../../bench/result/result.ts";
 import { ruleNamed } from "../../bench/result/warnings.ts";
 import { clientLimitOf } from "../../bench/saturation/rule.ts";
 import { missedThresholds } from "../findings/verdict.ts";
+import { assumptionsOf } from "../series/assumptions.ts";
 import { briefVerdict, briefViolations } from "./brief-verdict.ts";
 import { briefWarnings } from "./brief-warnings.ts";
 import { reasons } from "./checks.ts";
@@ -20,7 +21,7 @@ import { protocolNamer } from "../series/tolerance.ts";
 
 export const saturationSummary = ({ runs, knees = [] }: ResultFile, form: Form = "full"): string =>
   [
-    headerOf(runs, [], form),
+    headerOf(runs, assumptionsOf(runs), form),
     ...(form === "brief" ? [] : [steps(runs, knees)]),
     knees
       .map((knee) => prose(cutShort(knee, runs) ?? withPooled(kneeText(knee), runs) + unsaturated(knee, runs)))

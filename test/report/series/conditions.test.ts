@@ -36,17 +36,17 @@ test.each([
 );
 
 test.each([
-  [[969, 970, 971], "~0.97"],
+  [[969, 970, 971], "*0.97"],
   [[939, 940, 941], "0.94"],
   [[700, 800, 1000], "~0.80"],
 ])("the terminal and the findings agree on whether %j ties with 1,000 ops/s", (rates, cell) => {
   const rows = [[999, 1000, 1001], rates].map((own, protocol) =>
     own.map((throughputOpsPerSec, repeat) => run(protocol, { throughputOpsPerSec, repeat })),
   );
-  expect(relativeSpeeds(rows)!.cells).toEqual(["1.00", cell]);
+  expect(relativeSpeeds(rows)!.cells).toEqual(["*1.00", cell]);
   const { best } = standingOf(
     throughputMeasure,
     rows.map((runs) => ({ name: runs[0]!.protocol, runs })),
   );
-  expect(best).toHaveLength(cell.startsWith("~") ? 2 : 1);
+  expect(best).toHaveLength(/^[*~]/.test(cell) ? 2 : 1);
 });

@@ -54,10 +54,10 @@ test("an option f is named once, and not at all in a sweep over it", () => {
   expect(legendOf(swept, [{ key: "f", values: [1, 2] }])).toEqual(["Protocol A"]);
 });
 
-test("the mean of sites weighs each site with replies equally, and needs a topology", () => {
+test("the mean of sites weighs each site with replies equally, and is the pooled value without a topology", () => {
   const { sites } = run(0, { siteCount: 3 });
   const answered = (index, count, p50) => ({ ...sites[index], latencyMs: { response: { ...noLatency, count, p50 } } });
   const uneven = [answered(0, 9000, 10), answered(1, 10, 90), answered(2, 0, 0)];
   expect(siteP50Measure.of(run(0, { sites: uneven }))).toBe(50);
-  expect(siteP50Measure.of(run(0, { sites: uneven.map((site) => ({ ...site, floorMs: null })) }))).toBeNull();
+  expect(siteP50Measure.of(run(0, { sites: uneven.map((site) => ({ ...site, floorMs: null })) }))).toBe(75);
 });
