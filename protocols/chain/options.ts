@@ -16,7 +16,7 @@ import {
 
 const order: Option<string> = {
   default: "numbers",
-  doc: "the initial chain, head first, such as 2,0,1",
+  doc: 'the initial chain, head first, such as 2,0,1; "numbers" orders the replicas by their IDs',
   allowed: "numbers, or the numbers of replicas with commas between them",
   parse: (text) => (/^(numbers|\d+(,\d+)*)$/.test(text.replaceAll(" ", "")) ? text.replaceAll(" ", "") : undefined),
 };

@@ -15,7 +15,12 @@ export const options = {
   },
   suspect: milliseconds(1000, 10, 600_000, "timeout after which a silent replica's slots are revoked, ms"),
   skipDelay: {
-    ...milliseconds(5, 1, 600_000, "how long a skip waits to be piggybacked on another message, ms"),
+    ...milliseconds(
+      5,
+      1,
+      600_000,
+      "how long a replica that skips its turn waits for another message to carry that news, ms",
+    ),
     scales: false,
   },
   ...retentionOptions,

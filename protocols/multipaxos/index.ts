@@ -17,7 +17,7 @@ export default defineProtocol({
   name: "multipaxos",
   title: "MultiPaxos",
   summary:
-    "a leader orders all commands in one log; phase 1 once, phase 2 pipelined; optional Flexible Paxos and 2b to all",
+    "a leader orders all commands in one log; optionally with Flexible Paxos, or with votes sent to all replicas",
   papers: [
     "L. Lamport: Paxos Made Simple, ACM SIGACT News 32(4), 2001",
     "H. Howard, D. Malkhi, A. Spiegelman: Flexible Paxos: Quorum Intersection Revisited, OPODIS 2016",

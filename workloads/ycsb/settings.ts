@@ -61,7 +61,7 @@ export const options: Options<Common> = {
   request: oneOf(
     "mix",
     ["mix", ...requests],
-    "distribution of requests over records; mix uses that of the core workload",
+    'distribution of requests over records; the value "mix" uses that of the core workload',
   ),
   records: wholeNumber(1000, 1, 100_000_000, "number of records that are loaded before the run"),
   fields: wholeNumber(10, 1, 1000, "number of fields per record"),

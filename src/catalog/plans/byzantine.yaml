@@ -2,7 +2,7 @@ name: byzantine
 question: How much throughput does PBFT cost, also with tentative or signed messages?
 measure: throughput
 versus: [pbft, multipaxos]
-summary: "latency over throughput of MultiPaxos and PBFT, also tentative and signed: four replicas in a LAN, simulated with CPU costs"
+summary: "latency and throughput of MultiPaxos and PBFT, also with early replies or signatures; four replicas, simulated in a LAN"
 run:
   protocol: [multipaxos, pbft, tentative=pbft, signed=pbft]
   transport: sim

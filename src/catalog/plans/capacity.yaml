@@ -3,7 +3,7 @@ question: Who has the highest throughput in a data centre?
 measure: throughput
 # This holds for cores of full speed. At a fifth of a core it becomes 50 ms.
 latencyBound: 10ms
-summary: "the highest throughput of four protocols, with small and large values: live, as if each replica had its own machine"
+summary: "the highest throughput of four protocols, with small and large values; over TCP, as if each replica had its own machine"
 run:
   protocol: [multipaxos, raft, omnipaxos, epaxos, epaxos-whole=epaxos]
   transport: tcp

@@ -2,7 +2,7 @@ name: client-saturation
 question: Who has the highest throughput once the replicas' CPUs are the limit?
 measure: throughput
 versus: [epaxos, multipaxos]
-summary: "latency over throughput up to saturation, at low and high conflict: eight protocols in a LAN, simulated with CPU costs"
+summary: "latency and throughput up to saturation, with few and many conflicts; eight protocols, simulated in a LAN with CPU costs"
 run:
   protocol: all
   transport: sim

@@ -2,7 +2,7 @@ name: client-scaling-live
 question: Who has the highest throughput as clients are added?
 measure: throughput
 versus: [epaxos, multipaxos]
-summary: "latency over throughput of four protocols, from light load to saturation: live, as if each replica had its own machine"
+summary: "latency and throughput of four protocols, from light load to saturation; over TCP, as if each replica had its own machine"
 run:
   protocol: main
   transport: tcp

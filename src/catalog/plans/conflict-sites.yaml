@@ -2,7 +2,7 @@ name: conflict-sites
 question: Who has the lowest latency with 3, 5 and 7 regions as conflicts rise?
 measure: siteMean.mean
 versus: [epaxos, multipaxos]
-summary: "conflict rate × number of sites: eight protocols on the first 3, 5 and 7 of twenty sites, simulated"
+summary: "latency as conflicts rise, for eight protocols on the first 3, 5 and 7 of twenty sites; simulated"
 run:
   protocol: all
   transport: sim

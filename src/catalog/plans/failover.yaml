@@ -2,7 +2,7 @@ name: failover
 question: How long do clients wait when a replica falls silent?
 measure: longestWait
 versus: [epaxos, multipaxos]
-summary: "the longest wait after the leader or a follower falls silent, at ten moments, with and without conflicts; simulated"
+summary: "the longest wait after the leader or a follower falls silent, at ten different times, with and without conflicts; simulated"
 run:
   protocol: [multipaxos, raft, omnipaxos, epaxos]
   transport: sim

@@ -2,7 +2,7 @@ name: flexible-paxos
 question: How does latency depend on how many replicas must accept a write?
 measure: siteMean.mean
 versus: [paxos-2b, multipaxos]
-summary: "Flexible Paxos with phase-2 quorums of 1 to 5: MultiPaxos (also with 2b to all), Raft and Omni-Paxos; simulated"
+summary: "Flexible Paxos with phase-2 quorums of 1 to 5: MultiPaxos (also with votes sent to all), Raft and Omni-Paxos; simulated"
 run:
   protocol: [multipaxos, paxos-2b=multipaxos, raft, omnipaxos]
   transport: sim

@@ -2,7 +2,7 @@ name: partition-scaling
 question: How does throughput grow as the keys are split among more groups?
 measure: throughput
 versus: [epaxos, multipaxos]
-summary: "throughput of 1 to 64 groups on nodes of their own; four protocols in a LAN, simulated with CPU costs"
+summary: "throughput of 1 to 64 groups on nodes of their own; four protocols, simulated in a LAN with CPU costs"
 run:
   protocol: [multipaxos, omnipaxos, raft, epaxos]
   transport: sim

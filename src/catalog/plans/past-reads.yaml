@@ -1,7 +1,7 @@
 name: past-reads
 question: How much throughput is gained if reads may see slightly old data?
 measure: throughput
-summary: "throughput by share of reads, with snapshot reads of 100 ms ago, on five CPU-bound replicas; Raft, simulated"
+summary: "throughput by share of reads, with reads that are 100 ms stale, on five CPU-bound replicas; Raft, simulated"
 run:
   protocol: raft
   transport: sim

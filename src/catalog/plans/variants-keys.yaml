@@ -2,7 +2,7 @@ name: variants-keys
 question: Who has the lowest latency as commands touch more keys?
 measure: siteMean.mean
 versus: [epaxos, multipaxos]
-summary: "latency as commands touch more keys, for the protocols of the plan variants; simulated"
+summary: "latency as commands touch more keys, with the same protocols as --plan variants; simulated"
 run:
   protocol: [all, atlas-f2=atlas, mencius-ooo=mencius, paxos-2b=multipaxos, paxos-flexible=multipaxos]
   transport: sim

@@ -1,7 +1,7 @@
 name: variants
 question: Which variant of the protocols has the lowest latency as conflicts rise?
 measure: siteMean.mean
-summary: "eight protocols as conflicts rise, plus Atlas with f=2, out-of-order Mencius, 2b to all and Flexible Paxos; simulated"
+summary: "eight protocols as conflicts rise, plus Atlas with f=2, out-of-order Mencius, votes sent to all and Flexible Paxos; simulated"
 run:
   protocol: [all, atlas-f2=atlas, mencius-ooo=mencius, paxos-2b=multipaxos, paxos-flexible=multipaxos]
   transport: sim

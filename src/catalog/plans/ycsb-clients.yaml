@@ -2,7 +2,7 @@ name: ycsb-clients
 question: Who has the highest throughput on YCSB A as clients are added?
 measure: throughput
 versus: [epaxos, multipaxos]
-summary: "YCSB A with 1 and 5 replicas and 1 to 30 clients per site; eight protocols, live in threads"
+summary: "YCSB A with 1 and 5 replicas and 1 to 30 clients per replica; eight protocols, in threads"
 run:
   protocol: all
   workload: ycsb

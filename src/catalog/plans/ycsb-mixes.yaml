@@ -1,7 +1,7 @@
 name: ycsb-mixes
 question: Who has the highest throughput on each of the YCSB workloads?
 measure: throughput
-summary: "YCSB A to F with 1, 3 and 5 replicas and 10 clients per site; eight protocols, live in threads"
+summary: "YCSB A to F with 1, 3 and 5 replicas and 10 clients per replica; eight protocols, in threads"
 run:
   protocol: all
   workload: ycsb

@@ -2,7 +2,7 @@ name: ycsb-partition-clients
 question: Who has the highest throughput on YCSB A with 1, 3 and 5 partitions?
 measure: throughput
 versus: [epaxos, multipaxos]
-summary: "YCSB A with 1 to 30 clients per site and 1, 3 and 5 partitions; four protocols in a LAN, simulated with CPU costs"
+summary: "YCSB A with 1 to 30 clients per replica and 1, 3 and 5 partitions; four protocols, simulated in a LAN with CPU costs"
 run:
   protocol: [multipaxos, omnipaxos, raft, epaxos]
   transport: sim

@@ -1,7 +1,7 @@
 name: ycsb-partitions
 question: Who has the highest throughput on the YCSB workloads with partitions?
 measure: throughput
-summary: "YCSB A to F with 1, 3 and 5 replicas and 1, 3 and 5 partitions; four protocols in a LAN, simulated with CPU costs"
+summary: "YCSB A to F with 1, 3 and 5 replicas and 1, 3 and 5 partitions; four protocols, simulated in a LAN with CPU costs"
 run:
   protocol: [multipaxos, omnipaxos, raft, epaxos]
   transport: sim

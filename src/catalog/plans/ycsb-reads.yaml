@@ -1,7 +1,7 @@
 name: ycsb-reads
 question: Which kind of read gives the highest throughput on YCSB B and C?
 measure: throughput
-summary: "YCSB B and C with five kinds of read; the protocols with a leader, live over TCP with fsync"
+summary: "YCSB B and C with five kinds of read; the protocols with a leader, over TCP with fsync"
 run:
   protocol: [multipaxos, raft, omnipaxos]
   workload: ycsb
