@@ -1,35 +1,44 @@
-/** Adjusts oclif's help for one command. package.json names this class. */
+/** The help for one command. It replaces oclif's layout, which breaks long words. package.json names this class. */
 import type { Command } from "@oclif/core/command";
 import { Help } from "@oclif/core/help";
-import { lines } from "../report/text.ts";
+import { commandLines, type Definition, definitions, helpWidth, indented } from "./help-layout.ts";
 
 export default class CommandHelp extends Help {
-  /** oclif indents the descriptions of flags by two columns more than it reserves for them. */
-  constructor(...[config, options]: ConstructorParameters<typeof Help>) {
-    super(config, options);
-    this.opts.maxWidth -= 2;
-  }
-
-  /** oclif would repeat every flag in the usage line, and would put `--json` first, in a group of its own. */
-  protected override formatCommand(command: Command.Loadable): string {
-    const { json, ...own } = command.flags;
-    const isGrouped = Object.values(own).some(({ helpGroup }) => helpGroup !== undefined);
-    const flags = {
-      ...own,
-      ...(json && { json: { ...json, description: "print the result as JSON", helpGroup: isGrouped ? "output" : "" } }),
-    };
-    const args = Object.entries(command.args).map(([name, { required }]) => {
-      const word = name.toUpperCase() + (command.strict === false ? "..." : "");
-      return required === true ? word : `[${word}]`;
-    });
-    const usage = [command.id, ...args, ...(Object.keys(flags).length === 0 ? [] : ["[FLAGS]"])].join(" ");
-    const examples = command.examples?.map((example) => continued(example as string, this.opts.maxWidth));
-    return super.formatCommand({ ...command, flags, usage, ...(examples && { examples }) });
+  override showCommandHelp(command: Command.Loadable): Promise<void> {
+    this.log(commandHelp(command, helpWidth()));
+    return Promise.resolve();
   }
 }
 
-/** Breaks a command before a flag, in a way that a shell accepts. The prompt and the backslash take four columns. */
-const continued = (command: string, width: number): string => {
-  const parts = command.split(/ (?=-)/).flatMap((part) => (part.length > width - 6 ? part.split(" ") : part));
-  return lines(parts, " ", width - 6).join(" \\\n    ");
+export const commandHelp = (command: Command.Loadable, width: number): string => {
+  const args = Object.entries(command.args).map(([name, { required, description = "" }]): Definition => {
+    const word = name.toUpperCase() + (command.strict === false ? "..." : "");
+    return [required === true ? word : `[${word}]`, description];
+  });
+  const groups = Map.groupBy(shownFlags(command), ({ helpGroup = "" }) => `${helpGroup} flags`.trim().toUpperCase());
+  const usage = ["paxbench", command.id, ...args.map(([word]) => word), ...(groups.size > 0 ? ["[FLAGS]"] : [])];
+  const sections = [
+    ["USAGE", commandLines([usage.join(" ")], width)],
+    ["DESCRIPTION", indented(command.description ?? "", 2, width)],
+    ["ARGUMENTS", definitions(args, width)],
+    ...Array.from(groups, ([heading, flags]) => [heading, definitions(flags.map(definitionOf), width)]),
+    ["EXAMPLES", commandLines(command.examples as string[], width)],
+  ].filter(([, body]) => body !== "");
+  return [indented(command.summary!, 0, width), ...sections.map((section) => section.join("\n"))].join("\n\n");
+};
+
+/** oclif puts `--json` first, in a group of its own. */
+const shownFlags = ({ flags: { json, ...own } }: Command.Loadable): Command.Flag.Cached[] => {
+  const flags = Object.values(own).filter(({ hidden }) => hidden !== true);
+  const helpGroup = flags.some((flag) => flag.helpGroup !== undefined) ? "output" : "";
+  return json === undefined ? flags : [...flags, { ...json, description: "print the result as JSON", helpGroup }];
+};
+
+const definitionOf = (flag: Command.Flag.Cached): Definition => {
+  const { char, name, required, description = "" } = flag;
+  const dashes = char === undefined ? "--" : `-${char}, --`;
+  if (flag.type === "boolean") return [`${dashes}${flag.allowNo ? "[no-]" : ""}${name}`, description];
+  const value = String((flag.default as string | string[] | undefined) ?? "");
+  const note = required === true ? " [required]" : value && ` [default: ${value}]`;
+  return [`${dashes}${name} ${String(flag.helpValue)}`, description + note];
 };

@@ -3,7 +3,7 @@
  * overview can print them without loading any.
  */
 const benchmark = {
-  run: "Benchmark protocols under the same load, and check the runs.",
+  run: "Benchmark protocols under the same load, and check that they behaved correctly.",
   sweep: "Benchmark protocols for each value of one or more settings.",
   saturate: "Raise the load until each protocol reaches its maximum throughput.",
   rank: "Find the best protocol, leader and kind of read for your regions.",
@@ -23,11 +23,11 @@ const testing = {
 const cluster = {
   serve: "Run a replicated key-value store with a REST API and a web page.",
   replica: "Run one replica of a cluster.",
-  manager: "Run one node of the manager of a cluster with partitions.",
+  manager: "Run one node of the manager, which assigns key ranges to partitions.",
   load: "Run one load generator of a cluster.",
   client: "Read and write the keys of a running cluster, with commands from standard input.",
   members: "Show or change the members of a running cluster.",
-  partitions: "Show or move the ranges of a running cluster.",
+  partitions: "Show the key ranges of a running cluster, or move one to another partition.",
 };
 
 const shell = {

@@ -1,5 +1,11 @@
+import { readFileSync } from "node:fs";
+import { fileURLToPath } from "node:url";
+import { Config } from "@oclif/core/config";
 import { describe, expect, it } from "vitest";
 import { loadWorkload, builtInPlugin } from "../../src/hosts/plugins/modules.ts";
+import { commandHelp } from "../../src/cli/command-help.ts";
+import { help } from "../../src/cli/help.ts";
+import { type Listing, listText } from "../../src/cli/list-text.ts";
 import { summaries } from "../../src/cli/summaries.ts";
 import { runNode } from "../support/command.ts";
 import { runCommand } from "../support/terminal.ts";
@@ -55,8 +61,8 @@ it("the help of run groups its flags, and shows their true defaults", async () =
   ];
   expect(stdout.match(/^[A-Z ]*FLAGS$/gm)).toEqual(groups.map((group) => `${group} FLAGS`));
   const { options } = await loadWorkload(builtInPlugin("workload", "conflict"));
-  expect(/--conflict=\S+\s+\[default: (.*?)\]/.exec(stdout)![1]).toBe(String(options.conflict.default));
-  expect(stdout).toContain("[default: 10]");
+  expect(/--conflict [^[]+\[default:\s+(.*?)\]/.exec(stdout)![1]).toBe(String(options.conflict.default));
+  expect(stdout).toMatch(/--clients [^[]+\[default:\s+10\]/);
   expect(stdout).not.toMatch(/default: *\]/);
 });
 
@@ -86,4 +92,49 @@ it.each(Object.keys(summaries))("the help of %s fits in 80 columns", async (name
   const { stdout } = await paxbench(name, "--help");
   expect(stdout).toContain("USAGE");
   expect(stdout.split("\n").filter((line) => line.length > 80)).toEqual([]);
+});
+
+const wordsOf = (text: string): string[] => text.split(/[\s\\]+/);
+
+it.each([[], ["run"]])("the examples of %j begin with the README's command", async (...words) => {
+  const readme = readFileSync(new URL("../../README.md", import.meta.url), "utf8");
+  const [, command] = /npx (paxbench .*?) *(?:#|$)/m.exec(readme)!;
+  expect((await paxbench(...words, "--help")).stdout).toContain(`EXAMPLES\n  $ ${command}\n`);
+});
+
+it.each([
+  ["run", "jit, but 2s in the simulator or with --scenario"],
+  ["saturate", "2s"],
+])("the help of %s has its own default of --warmup", async (name, value) => {
+  const text = wordsOf((await paxbench(name, "--help")).stdout).join(" ");
+  expect(/--warmup .*?\[default: (.*?)\]/.exec(text)![1]).toBe(value);
+});
+
+it("the help omits a flag that has no effect", async () => {
+  expect((await paxbench("calibrate", "--help")).stdout).not.toContain("--paired");
+});
+
+describe.each([60, 80, 120])("in %i columns", (width) => {
+  const expectWrapped = (textAt: (columns: number) => string): void => {
+    const text = textAt(width);
+    // A single word, such as a path, may be too long for its line.
+    expect(text.split("\n").filter((line) => line.length > width && line.trim().includes(" "))).toEqual([]);
+    expect(wordsOf(text)).toEqual(wordsOf(textAt(10_000)));
+  };
+
+  it("all help fits, with every word whole", async () => {
+    const { commands } = await Config.load(fileURLToPath(new URL("../../", import.meta.url)));
+    expect(commands).toHaveLength(Object.keys(summaries).length);
+    expectWrapped(help);
+    for (const command of commands) expectWrapped((columns) => commandHelp(command, columns));
+  });
+
+  it("all lists fit, with every word whole", async () => {
+    const all = JSON.parse((await paxbench("list", "--json")).stdout) as Listing;
+    for (const isOverview of [true, false]) expectWrapped((columns) => listText(all, isOverview, columns));
+    for (const [kind, entries] of Object.entries(all))
+      for (const entry of entries) expectWrapped((columns) => listText({ [kind]: [entry] }, false, columns));
+    expect(listText(all, true, width)).toContain("(--protocol NAME)\n  abd, atlas, ");
+    expect(listText({ options: all.options! }, false, width)).toContain("--set batch=1024\n");
+  });
 });

@@ -115,7 +115,7 @@ describe("a cluster of two, and two that stand by", () => {
     expect([code, stdout, stderr]).toEqual([
       2,
       "",
-      `paxbench: members 1,2,3: replica 1 at ${cluster.replicas[1]} is not reached: ECONNREFUSED; allowed: new members that run\n`,
+      `paxbench: members 1,2,3: replica 1 at ${cluster.replicas[1]} is not reachable: ECONNREFUSED; start it before you add it\n`,
     ]);
   });
 });

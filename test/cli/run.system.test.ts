@@ -245,7 +245,7 @@ describe("paxbench list", () => {
     const all = await runCommand(["list"], folder);
     expect(all.stdout).toMatch(/^ {2}raft +Raft: /m);
     expect(all.stdout).not.toContain("--set preVote");
-    expect(Math.max(...all.stdout.split("\n").map((line) => line.length))).toBeLessThanOrEqual(100);
+    expect(all.stdout).not.toMatch(/…$/m);
     const { stdout } = await runCommand(["list", "raft"], folder);
     expect(stdout).toMatch(/^protocols\n {2}raft +Raft: .*\n {6}--set /);
     expect(stdout).toContain("--set preVote=false");

@@ -11,7 +11,7 @@ import { summaries } from "../summaries.ts";
 
 export default class Check extends Command {
   static override summary = summaries.check;
-  static override description = `FILE has one JSON object per line, in real-time order, with the fields process, type (invoke, ok, fail, info), f (read, write, cas, append, swap, delete, scan, txn), key, value and time. Histories of Jepsen, Maelstrom, Knossos, Elle, Porcupine and etcd need no conversion. Several files are merged into one history. The folder of a run is checked for what that run promised, unless --model or --consistency is given.
+  static override description = `FILE has one JSON object per line, in real-time order, with the fields process, type (invoke, ok, fail, info), f (read, write, cas, append, swap, delete, scan, txn), key, value and time. Histories of Jepsen, Maelstrom, Knossos, Elle, Porcupine and etcd need no conversion. Several files are merged into one history. The folder of a run is checked for the consistency that its protocol and kind of read guarantee, unless --model or --consistency is given.
 
 The exit code is 0 if the history is consistent, 1 if it is not, and 3 if the time or memory limit was reached.`;
   static override examples = [
@@ -37,13 +37,13 @@ The exit code is 0 if the history is consistent, 1 if it is not, and 3 if the ti
         description: "data type: a key-value store, or transactions on lists or registers with unique values",
       })(),
       consistency: Flags.string({
-        ...byDefault("linearizable, or strict-serializable"),
+        ...byDefault("linearizable, or strict-serializable for transactions"),
         options: [...keyValueLevels, ...isolationLevels],
         helpValue: "LEVEL",
         description:
-          "for kv, linearizable or sequential; for transactions, strict-serializable, serializable or snapshot-isolation",
+          '"linearizable" or "sequential" for a key-value store; "strict-serializable", "serializable" or "snapshot-isolation" for transactions',
       }),
-      timeout: Flags.string({ default: "60s", helpValue: "TIME", description: "time limit" }),
+      timeout: Flags.string({ default: "60s", helpValue: "TIME", description: "time limit of the search" }),
       memory: Flags.string({ default: "1024", helpValue: "MIB", description: "memory limit of the search, in MiB" }),
     }),
     ...inGroup("input", {
@@ -51,7 +51,8 @@ The exit code is 0 if the history is consistent, 1 if it is not, and 3 if the ti
         multiple: true,
         multipleNonGreedy: true,
         helpValue: "OURS=THEIRS,…",
-        description: "the file's names for fields, operations and outcomes; also nemesis=PROCESS and ignore=FIELD",
+        description:
+          "the file's names for fields, operations and outcomes, as in value=Val; nemesis=PROCESS names the process that injects faults, and ignore=FIELD skips a field",
       }),
       initial: Flags.string({
         ...byDefault("null"),
@@ -65,7 +66,7 @@ The exit code is 0 if the history is consistent, 1 if it is not, and 3 if the ti
         description: "whether a read of nil means an absent key, or matches any state as in Knossos",
       })(),
       order: Flags.option({
-        ...byDefault("lines; time for concatenated logs"),
+        ...byDefault("lines, but time for concatenated logs"),
         options: ["lines", "time"] as const,
         helpValue: "lines|time",
         description: "order events by their position in the file, or by their timestamps",

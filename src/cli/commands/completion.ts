@@ -7,14 +7,15 @@ const shells = Object.keys(scripts) as Shell[];
 
 export default class Completion extends Command {
   static override summary = summaries.completion;
+  static override description = 'For zsh, also add "source ~/.paxbench.zsh" to ~/.zshrc, after compinit.';
   static override examples = [
     "paxbench completion bash > ~/.local/share/bash-completion/completions/paxbench",
-    "paxbench completion zsh > ~/.paxbench.zsh  # and in ~/.zshrc, after compinit: source ~/.paxbench.zsh",
+    "paxbench completion zsh > ~/.paxbench.zsh",
     "paxbench completion fish > ~/.config/fish/completions/paxbench.fish",
   ];
   static override needs = `a shell: ${shells.join(", ")}`;
   static override args = {
-    shell: argument({ required: true, options: shells, description: "shell to print the script for" }),
+    shell: argument({ required: true, options: shells, description: `one of ${shells.join(", ")}` }),
   };
 
   async run(): Promise<void> {
@@ -38,12 +39,14 @@ const completed = async (): Promise<Completed[]> => {
     summary: summaries[command as keyof typeof summaries],
     values: argumentValues[command] ?? [],
     flags: [
-      ...Object.entries({ ...flags }).map(([name, { type, char, description = "", helpValue }]) => ({
-        name,
-        char,
-        description,
-        values: type === "boolean" ? null : valuesOfFlag(name, helpValue),
-      })),
+      ...Object.entries({ ...flags })
+        .filter(([, { hidden }]) => hidden !== true)
+        .map(([name, { type, char, description = "", helpValue }]) => ({
+          name,
+          char,
+          description,
+          values: type === "boolean" ? null : valuesOfFlag(name, helpValue),
+        })),
       ...(enableJsonFlag ? [{ name: "json", char: undefined, description: "print JSON", values: null }] : []),
       { name: "help", char: "h", description: "print help", values: null },
     ],

@@ -15,7 +15,7 @@ export default class Manager extends Command {
     const config = await readCluster(flags.cluster, flags.discovery !== undefined);
     const { servingReplicas } = await import("../serving.ts");
     if (config.partitioning === undefined)
-      throw new UsageError(`${flags.cluster} has no manager; allowed: a file with partitions and manager`);
+      throw new UsageError(`${flags.cluster} has no manager; the file needs the fields "partitions" and "manager"`);
     const first = config.replicas.length - config.partitioning.managers;
     const id = first + memberOf(flags.id, config.replicas.slice(first));
     await servingReplicas(config, id, flags);

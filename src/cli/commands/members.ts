@@ -19,7 +19,8 @@ export default class Members extends Command {
   static override strict = false;
   static override args = {
     change: argument({
-      description: "list (the default), add 3, remove 2, replace 2 3, or all new members, such as 0,1,3",
+      description:
+        '"list" (the default), "add ID", "remove ID", "replace OLD NEW", or the IDs of all members after the change, such as 0,1,3',
     }),
   };
   static override flags = {
@@ -53,13 +54,11 @@ export default class Members extends Command {
         if (!flags.force) refuseAbsent(typed, wanted, replicas);
         const missing = await running.missingQuorum(replicaSetOf(wanted));
         if (missing !== null && !flags.force)
-          throw new UsageError(`${typed}: ${missing}; allowed: a change with both quorums reachable, or --force`);
+          throw new UsageError(`${typed}: ${missing}; bring the missing replicas back, or use --force`);
         if (missing !== null) this.logToStderr(`paxbench: ${typed}: forced, although ${missing}`);
         const isListed = await directory?.list([[group, wanted]]);
         if (isListed === false && !flags.force)
-          throw new UsageError(
-            `${typed}: ${directory!.prefix}lock is held in etcd; allowed: a later change, or --force`,
-          );
+          throw new UsageError(`${typed}: ${directory!.prefix}lock is held in etcd; try again later, or use --force`);
         await waiting(running.change(replicaSetOf(wanted)), wanted.join(","), new ProgressLine(flags));
         replicas = await running.look();
       }
@@ -85,7 +84,7 @@ const refuseAbsent = (typed: string, wanted: readonly number[], replicas: readon
   if (absent === undefined) return;
   const { replica, address, missed } = absent;
   throw new UsageError(
-    `${typed}: replica ${replica} at ${address} is not reached: ${missed}; allowed: new members that run`,
+    `${typed}: replica ${replica} at ${address} is not reachable: ${missed}; start it before you add it`,
   );
 };
 

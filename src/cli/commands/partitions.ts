@@ -16,7 +16,9 @@ export default class Partitions extends Command {
   static override enableJsonFlag = true;
   static override strict = false;
   static override args = {
-    action: argument({ description: "list (the default), or move RANGE PARTITION" }),
+    action: argument({
+      description: '"list" (the default), or "move RANGE PARTITION" with the numbers that "list" shows',
+    }),
   };
   static override flags = {
     cluster: Flags.string({ required: true, helpValue: "FILE", description: "cluster file that the nodes use" }),
@@ -28,7 +30,7 @@ export default class Partitions extends Command {
     const { raw, flags } = await this.parse(Partitions);
     const config = await (await import("../../bench/plan/discovery.ts")).locatedCluster(flags.cluster, flags.discovery);
     if (config.partitioning === undefined)
-      throw new UsageError(`${flags.cluster} has no partitions; allowed: a file with partitions and manager`);
+      throw new UsageError(`${flags.cluster} has no partitions; the file needs the fields "partitions" and "manager"`);
     const words = argumentsIn(raw);
     const typed = `partitions ${words.join(" ")}`;
     const move = await (await import("../../extras/serve/plan/wanted-move.ts")).wantedMoveOf(words, config);
@@ -40,7 +42,7 @@ export default class Partitions extends Command {
         for (const partition of [view.ranges[move.range]!.partition, move.to])
           if (!running.reachesQuorum(partition, move.quorums))
             throw new UsageError(
-              `${typed}: no quorum of partition ${partition} is reached; allowed: partitions that are up`,
+              `${typed}: no quorum of partition ${partition} is reachable; start its replicas first`,
             );
         const timer = setInterval(() => progress.show(`moving range ${move.range} to partition ${move.to}`), 200);
         await running.move(move.range, move.to).finally(() => clearInterval(timer));

@@ -4,6 +4,7 @@ import { relative } from "node:path";
 import * as Flags from "@oclif/core/flags";
 import { UsageError } from "../../sdk/core/errors.ts";
 import { Command } from "../command.ts";
+import { withLeader } from "../examples.ts";
 import { onInterrupt } from "../interrupt.ts";
 import { byDefault, discoveryFlags, inGroup, listenFlags, partitionFlags, repeatable } from "../run-flags.ts";
 import { summaries } from "../summaries.ts";
@@ -11,9 +12,9 @@ import { summaries } from "../summaries.ts";
 export default class Serve extends Command {
   static override summary = summaries.serve;
   static override examples = [
-    "paxbench serve -p NAME",
-    "paxbench serve -p NAME --replicas 5 --data ./data --listen 127.0.0.1:8080",
-    "paxbench serve -p NAME --partitions 4",
+    `paxbench serve -p ${withLeader}`,
+    `paxbench serve -p ${withLeader} --replicas 5 --data ./data --listen 127.0.0.1:8080`,
+    `paxbench serve -p ${withLeader} --partitions 4`,
     "paxbench serve --cluster cluster.yaml --id 0",
     "paxbench serve --cluster cluster.yaml --id 0 --discovery http://127.0.0.1:2379",
   ];
@@ -42,12 +43,13 @@ export default class Serve extends Command {
       durability: Flags.string({
         ...byDefault("fsync"),
         helpValue: "none|wal|fsync",
-        description: "before a reply, write nothing, write the log, or write and sync it",
+        description:
+          '"none" keeps the state in memory, "wal" writes a log before replying, and "fsync" also syncs it to disk',
       }),
       data: Flags.string({
         ...byDefault("results/serve/NAME"),
         helpValue: "DIR",
-        description: "folder for the journals and the cluster file; a restart continues from it",
+        description: "folder for the replicas' logs and the cluster file; a restart continues from it",
       }),
     }),
     ...partitionFlags,
@@ -64,7 +66,7 @@ export default class Serve extends Command {
       "read-by": Flags.string({
         ...byDefault("log, or the protocol's own"),
         helpValue: "log|index|lease|quorum",
-        description: "how linearizable reads are served",
+        description: "how linearizable reads are served: through the log, by ReadIndex, under a lease, or by a quorum",
       }),
       timeout: Flags.string({ default: "10s", helpValue: "TIME", description: "how long to retry a request" }),
       ...listenFlags("127.0.0.1:7379"),
@@ -74,7 +76,7 @@ export default class Serve extends Command {
         description: "let web pages of this origin use the API (CORS), or * for all; repeatable",
       }),
       "no-store-identity": Flags.boolean({
-        description: "give a new store no identity, so that its ETags and event IDs are plain revisions",
+        description: "in a new store, use plain revision numbers as ETags and event IDs, without the store's ID",
       }),
     }),
     ...inGroup("etcd's API", {
@@ -84,7 +86,7 @@ export default class Serve extends Command {
       }),
       "etcd-advertise": Flags.string({
         helpValue: "URL",
-        description: "this gateway's client URL in the member list",
+        description: "client URL that etcd's member list shows for this server",
       }),
       "etcd-client-ca": Flags.string({
         helpValue: "FILE",
@@ -93,7 +95,7 @@ export default class Serve extends Command {
       "etcd-quota": Flags.string({
         ...byDefault("256"),
         helpValue: "MIB",
-        description: "most memory for keys and their history",
+        description: "memory limit for keys and their history, in MiB",
       }),
     }),
   };
@@ -106,7 +108,7 @@ export default class Serve extends Command {
     const { protocol, config, file } = plan;
     const inside = relative("", file);
     const parts = config.partitioning === undefined ? "" : `, ${config.partitioning.splits.length + 1} partitions`;
-    const about = `${protocol.title}${parts}${config.machine ? `, machine ${config.machine.name}` : ""}, durability ${config.durability}, cluster ${inside.startsWith("..") ? file : inside}`;
+    const about = `${protocol.title}${parts}${config.machine ? `, machine ${config.machine.name}` : ""}, ${config.durability === "none" ? "in memory" : `durability ${config.durability}`}, cluster ${inside.startsWith("..") ? file : inside}`;
     const hooks = {
       ready: (url: string, etcdUrl?: string) =>
         this.log(

@@ -4,7 +4,7 @@ import * as Flags from "@oclif/core/flags";
 import { UsageError } from "../../sdk/core/errors.ts";
 import { parseSettings, wholeNumber } from "../../sdk/core/option.ts";
 import { Command } from "../command.ts";
-import { quietFlags, repeatable } from "../run-flags.ts";
+import { byDefault, quietFlags, repeatable } from "../run-flags.ts";
 import { summaries } from "../summaries.ts";
 import { failure } from "../../report/terminal/terminal.ts";
 
@@ -28,7 +28,7 @@ interface TestResult {
 export default class Test extends Command {
   static override summary = summaries.test;
   static override description =
-    "The tests cover codecs, crashes, partitions, slow disks, determinism and random faults. paxbench/testing exports the same cases for your own test runner. The exit code is 1 if a case fails. If the command hangs, paxbench fuzz finds the seed that causes it.";
+    "The tests cover the encoding of messages, crashes, network partitions, slow disks, determinism and random faults. paxbench/testing exports the same cases for your own test runner. The exit code is 1 if a case fails. If the command hangs, paxbench fuzz finds the seed that causes it.";
   static override examples = [
     "paxbench test -p ./my-protocol",
     "paxbench test -p ./my-protocol --only 'a leader that dies'",
@@ -45,7 +45,8 @@ export default class Test extends Command {
     seeds: Flags.string({
       default: "50",
       helpValue: "N",
-      description: "number of runs under random faults; 3 with exec:",
+      ...byDefault("50, but 3 for exec:COMMAND"),
+      description: "number of runs under random faults",
     }),
     set: Flags.string({
       ...repeatable,
@@ -54,7 +55,7 @@ export default class Test extends Command {
     }),
     out: Flags.string({
       helpValue: "DIR",
-      description: "write test.json, and the failed runs of exec:, to this folder",
+      description: "write test.json, and the failed runs of an exec:COMMAND, to this folder",
     }),
     quiet: { ...quietFlags.quiet, description: "do not list the cases that pass" },
   };
@@ -86,7 +87,7 @@ export default class Test extends Command {
     const chosen = suite.filter(({ name }) => name.includes(flags.only));
     if (chosen.length === 0)
       throw new UsageError(
-        `--only ${flags.only}: no case has this in its name; allowed: part of ${suite.map(({ name }) => `"${name}"`).join(", ")}`,
+        `--only ${flags.only}: no case has this in its name; the cases are ${suite.map(({ name }) => `"${name}"`).join(", ")}`,
       );
     const { writableFolder, writeWhole } = await import("../../bench/run/result-folder.ts");
     if (flags.out !== undefined) writableFolder("--out", flags.out);

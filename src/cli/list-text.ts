@@ -1,0 +1,77 @@
+/** The text that `paxbench list` prints. A pipe gets one whole line for each name and option, so that it can be searched. */
+import type { Asked } from "../bench/sweep/plan-file.ts";
+import type { OptionValue } from "../sdk/core/option.ts";
+import { definitions, indented } from "./help-layout.ts";
+
+const purposes = {
+  protocols: "what the replicas run (--protocol NAME)",
+  sets: "several protocols at once (--protocol NAME)",
+  external: "other systems to measure (--protocol NAME)",
+  workloads: "what the clients request (--workload NAME)",
+  yardsticks: "simplified protocols to compare with (--protocol NAME)",
+  topologies: "sites and the round trips between them (--topology NAME)",
+  scenarios: "faults to inject during a run (--scenario NAME)",
+  costs: "CPU costs for the simulator (--costs NAME)",
+  plans: "ready-made experiments (sweep --plan NAME)",
+  options: "settings of paxbench itself (--set KEY=VALUE)",
+};
+
+export type Kind = keyof typeof purposes;
+export const kinds = Object.keys(purposes) as Kind[];
+
+/** Scripts rely on the JSON key and the argument `yardsticks`, so only the heading differs. */
+export const headingOf = (kind: Kind): string => (kind === "yardsticks" ? "baselines" : kind);
+
+export interface Entry extends Asked {
+  readonly name: string;
+  readonly summary: string;
+  readonly options?: readonly {
+    readonly name: string;
+    readonly default: OptionValue;
+    readonly allowed: string;
+    readonly doc: string;
+  }[];
+}
+
+export type Listing = Partial<Record<Kind, readonly Entry[]>>;
+
+/** `width` is Infinity for a pipe. A terminal gets the names in the overview, summaries for a category, and options for a name. */
+export const listText = (listing: Listing, isOverview: boolean, width: number): string => {
+  const sections = (Object.entries(listing) as [Kind, readonly Entry[]][]).map(([kind, entries]) => {
+    if (width === Infinity) return [headingOf(kind), ...entries.map(isOverview ? inOneLine : inFull)].join("\n");
+    const body = isOverview
+      ? indented(entries.map(({ name }) => name).join(", "), 2, width)
+      : described(entries, width);
+    return `${indented(`${headingOf(kind)}: ${purposes[kind]}`, 0, width)}\n${body}`;
+  });
+  const more = `"paxbench list plans" describes all plans, and likewise for each category.\n${optionsHint}`;
+  return [...sections, ...(isOverview ? [indented(more, 0, width)] : [])].join("\n\n");
+};
+
+const optionsHint = '"paxbench list NAME" describes one entry, with the options that --set takes.';
+
+const described = (entries: readonly Entry[], width: number): string => {
+  const text = definitions(
+    entries.map(({ name, summary, question }) => [name, question === undefined ? summary : `${question}\n${summary}`]),
+    width,
+  );
+  const options = entries.flatMap((entry) => entry.options ?? []);
+  if (options.length === 0) return text;
+  if (entries.length > 1) return `${text}\n\n${indented(optionsHint, 0, width)}`;
+  const lines = options.map(
+    ({ name, default: value, doc, allowed }) =>
+      `  --set ${name}=${value}\n${indented(`${doc}\nallowed: ${allowed}`, 6, width)}`,
+  );
+  return `${text}\n\nOptions, with their defaults:\n${lines.join("\n")}`;
+};
+
+const inOneLine = ({ name, summary, question }: Entry): string => `  ${name.padEnd(25)} ${question ?? summary}`;
+
+const inFull = ({ name, summary, question, measure, options = [] }: Entry): string =>
+  [
+    `  ${name.padEnd(24)} ${summary}`,
+    ...(question === undefined ? [] : [`      ${question} (measure: ${measure})`]),
+    ...options.map(
+      (option) => `      --set ${`${option.name}=${option.default}`.padEnd(24)} ${option.doc} (${option.allowed})`,
+    ),
+  ].join("\n");
