@@ -255,6 +255,7 @@ const run = z.looseObject({
   clientSites: z.array(label).exactOptional(),
   options: z.record(label, scalar),
   nonDefault: z.record(label, scalar).exactOptional(),
+  automaticOptions: z.array(label).exactOptional(),
   toleratedFailures: count.nullable().exactOptional(),
   failureDetection: z
     .object({

@@ -67,7 +67,7 @@ describe("paxbench compare", () => {
   it("shows ratio, interval and verdict", async () => {
     const { code, stdout } = await paxbench("compare slow fast");
     expect(code).toBe(0);
-    expect(stdout).toMatch(/^protocol-0, sim on world, .* · repeats 3 and 3$/m);
+    expect(stdout).toMatch(/^Protocol A\nsimulated .* world .*\n3 runs of A and 3 of B$/m);
     expect(stdout).toMatch(/^throughput, ops\/s +1,000 +1,500 +1\.500 +1\.4\d+ … 1\.5\d+ +B is better$/m);
     expect(stdout).toMatch(/^pooled response\.p50, ms .*1\.000 … 1\.000 +the same$/m);
     const json = JSON.parse((await paxbench("compare slow fast/result.json --json")).stdout) as {
@@ -87,7 +87,7 @@ describe("paxbench compare", () => {
   it("compares two protocols of one result, and shows a failed check", async () => {
     const { code, stdout } = await paxbench("compare -p protocol-0,protocol-2 three");
     expect(code).toBe(0);
-    expect(stdout).toMatch(/^protocol is protocol-0 in A, protocol-2 in B\n\nsim on world, /);
+    expect(stdout).toMatch(/^protocol is protocol-0 in A, protocol-2 in B\n\nProtocol A and Protocol C\n/);
     expect(stdout).toMatch(/^ +protocol-0 +protocol-2 +protocol-2 \/ protocol-0 /m);
     expect(stdout).toMatch(/^throughput, ops\/s +12,345 +7,716 +0\.625 /m);
     expect(stdout).toMatch(/^siteMean\.p50, ms .* 1\.600 /m);
@@ -104,7 +104,7 @@ describe("paxbench compare", () => {
   });
 
   it("says what gives intervals where there is one run", async () => {
-    const hint = /^~ no difference shown; .*--repeat/m;
+    const hint = /^~ too close to call; .*--repeat/m;
     expect((await paxbench("compare once once")).stdout).toMatch(hint);
     expect((await paxbench("compare slow fast")).stdout).not.toMatch(hint);
   });

@@ -66,13 +66,13 @@ test.each([
   const lines = text.split("\n");
   expect(lines).toContain("non-default options: think=5ms; retry=9 (protocol-0)");
   expect(lines).toContain("tolerated failures differ: f=1 (protocol-0), f=2 (protocol-1)");
-  expect(lines).toContain("simulated: all times are virtual");
+  expect(text).toContain("\nsimulated: all times are virtual");
   expect(text).toMatch(/protocol-0 \(f=1\) .* load generator/);
   expect(text).toMatch(/protocol-1 {2}.* latency/);
 });
 
 test("the header of a sweep has the conditions of its runs", () => {
-  expect(sweepSummary(swept)).toMatch(/^.* · sim on world · 5 replicas · leader \w+ · 1 to 4 clients per site · /);
+  expect(sweepSummary(swept)).toMatch(/^simulated .* world · 5 replicas, leader at \w+ · .*1 to 4 clients per site · /);
 });
 
 test("a knee that the load generator caused says that the protocol was not saturated", () => {
@@ -101,7 +101,7 @@ test("reads that took another path are counted", () => {
   ]);
   expect(text).toMatch(/^reads by path +index +lease\n.*\nprotocol-0 +50 +1,950\nprotocol-1 +0 +7$/m);
   expect(text.split("\n").filter((line) => line.startsWith("!"))).toEqual([
-    "! protocol-0: of 2,000 lease reads, 50 (2.50 %) went by index instead",
+    "! protocol-0: of 2,000 lease reads, 50 (2.50 %) became ReadIndex reads",
   ]);
   expect(summary([run(0, { readBy: "log", readPaths: { log: 7 } })])).not.toContain("by path");
 });

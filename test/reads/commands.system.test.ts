@@ -47,7 +47,7 @@ test("the history of local reads is sequentially consistent, and not linearizabl
   const run =
     "run -p raft --transport sim --topology even-20ms --workload mixed --clients 3 --read-by local --history --duration 1s";
   const { code, stdout } = await paxbench(`${run} --out local --no-report`);
-  expect([code, stdout]).toEqual([0, expect.stringContaining("read by local · durability none")]);
+  expect([code, stdout]).toEqual([0, expect.stringContaining("local reads (which may be stale) · in memory")]);
   const sequential = await paxbench("check local --consistency sequential --json");
   const linearizable = await paxbench("check local --consistency linearizable --json");
   expect([sequential.code, JSON.parse(sequential.stdout)]).toMatchObject([0, { sequential: true }]);
@@ -61,8 +61,8 @@ test("a sweep over kinds of read says what each costs", async () => {
     "sweep -p raft --transport sim --topology even-20ms --clients 1 --set reads=1 --duration 1s --vary readBy=index,quorum --out kinds",
   );
   expect(text("findings.md")).toMatch(/Raft with reads by quorum.* 20\.\d ms.* 4\d %.*Raft with reads by index/);
-  expect(text("plots/read-cost-by-read-by.svg")).toContain("read by index, quorum");
-  expect(text("tables/points-by-read-by.md")).toContain("read by index, quorum · durability none");
+  expect(text("plots/read-cost-by-read-by.svg")).toContain("ReadIndex reads or quorum reads");
+  expect(text("tables/points-by-read-by.md")).toContain("ReadIndex reads or quorum reads · in memory");
 });
 
 test.each(["run -p epaxos --read-by local", "saturate -p floor --read-by lease", "fuzz -p raft --read-by leader"])(

@@ -172,7 +172,11 @@ describe("what matters most comes first", () => {
     inTerminal();
     const lines = screenOf(decidedBy(undefined, runs)).split("\n");
     const last = lines.slice(lines.findIndex((line) => line.includes("✓"))).join(" ");
-    expectTexts(last.split(/ (?=✓)/), /1 of 2 runs.*, linearizable/, /1 of 2 runs.*without linearizable/);
+    expectTexts(
+      last.replaceAll(/ +/g, " ").split(". ").slice(1),
+      /1 of 2 runs.*was linearizable/,
+      /1 of 2 runs.*not promised/,
+    );
   });
 
   test("an incomplete result says so first, and names no winner where a protocol is missing", () => {
@@ -256,7 +260,7 @@ test("a terminal gets each condition and warning once", () => {
   const runs = overConflicts(run(0), run(1)).map((one, i) => ({ ...one, warnings: i === 3 ? warnings : [] }));
   inTerminal();
   const screen = screenOf(decidedBy(undefined, runs));
-  for (const once of [/5 replicas/g, /other programs/g, /simulated/g]) expect(screen.match(once)).toHaveLength(1);
+  for (const once of [/5 replicas/g, /other programs/gi, /simulated/g]) expect(screen.match(once)).toHaveLength(1);
   expect(screen).toMatchSnapshot();
 });
 

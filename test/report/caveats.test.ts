@@ -4,7 +4,7 @@ import { describe, expect, test, vi } from "vitest";
 import { toSvg } from "../../src/report/figures/draw.ts";
 import { overallTables } from "../../src/report/page/page.ts";
 import { csvOfTable, markdownOf } from "../../src/report/tables/table.ts";
-import { caveatsOf, optionsNote } from "../../src/bench/result/caveats.ts";
+import { caveatsIn, caveatsOf, optionsNote } from "../../src/bench/result/caveats.ts";
 import { figuresOf, resultOf, run, sectionsOf, sourceOf } from "./fixture.ts";
 import { simulation } from "../support/kinds.ts";
 import { expectTexts } from "../support/texts.ts";
@@ -85,7 +85,9 @@ describe("no exported file lacks a caveat", () => {
   const caveats = [
     /simulated/i,
     /jitter=7/,
-    ...caveatsAfter(doubtful).map((text) => new RegExp(RegExp.escape(text.split(" (")[0]))),
+    ...caveatsIn([{ name: "A", runs: [run(0, doubtful)] }]).map(
+      ({ text, stored }) => new RegExp([text, stored].map((one) => RegExp.escape(one)).join("|")),
+    ),
   ];
 
   test.each(Object.keys(sources))("of %s", simulation, (name) => {
@@ -197,8 +199,8 @@ test("non-default options name their series, and leave out what the sweep varies
 test("a caption leaves out workload parameters that are off by default", () => {
   const workload = { name: "conflict", conflict: 1, keysPerCommand: 1, reads: 0, valueBytes: 16 };
   const caption = (changes) => sectionsOf(sourceOf(resultOf(run(0, { workload, ...changes }))))[0].conditions;
-  expect(caption({ nonDefault: { conflict: 1 } })).toMatch(/workload \(valueBytes 16\).* conflict=1$/);
-  expect(caption({})).toContain("keysPerCommand 1");
+  expect(caption({ nonDefault: { conflict: 1 } })).toMatch(/workload options valueBytes=16 .* conflict=1$/);
+  expect(caption({})).toContain("keysPerCommand=1");
 });
 
 test.each([

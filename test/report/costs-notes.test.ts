@@ -24,8 +24,8 @@ test.each([
   ["calibration: {}", "x (estimated from other protocols for atlas)"],
 ])("terminal and report say whose the costs of a file with %j are", (line, name) => {
   const runs = runsWith(line);
-  expect(virtualTime(runs).slice(1)).toEqual([`CPU costs ${name}: y`]);
-  expect(simulation(runs)[0].text).toContain(`with CPU costs ${name}.`);
+  expect(virtualTime(runs).slice(1)).toEqual([`CPU cost model ${name}: y`]);
+  expect(simulation(runs)[0].text).toContain(`with the CPU cost model ${name}.`);
   expect(origin(runs)[0].includes("another implementation")).toBe(line === "borrowed: true");
 });
 

@@ -18,7 +18,7 @@ test("tables and the timeline name the new leader", () => {
   const changed = led([first, second], { faults: { ...faults, maintenance: [step] } });
   const source = sourceOf(resultOf(changed));
   const [{ conditions }] = sectionsOf(source);
-  expect(conditions).toContain("first leader Virginia");
+  expect(conditions).toContain("first leader at Virginia");
   const figures = JSON.stringify(figuresOf(source));
   expect(figures).toContain('"leader Ireland (2)"');
   expect(figures).toContain('"transfer to 2"');

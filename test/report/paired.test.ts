@@ -73,16 +73,16 @@ describe("the terminal", () => {
     vi.spyOn(process, "stdout", "get").mockReturnValue({ isTTY: true, columns: 80 } as typeof process.stdout);
     const text = summary(runs);
     expectTexts(
-      linesWith(/^paired|starts|^!/, text),
+      linesWith(/^paired|repeats|noisy/, text),
       /^paired/,
-      /protocol-0.* 6 starts.*95 %/,
-      /^! protocol-0 #0: noisy/,
+      /protocol-0.* 6 repeats.*95 %/,
+      /protocol-0 #0: noisy/,
     );
     expect(text.split("\n")).toEqual(
       expect.arrayContaining([
         "protocol-1  0.970 [0.959, 0.981]  slower",
         "protocol-1  1.031 [1.019, 1.043]  slower",
-        `protocol-2  1.020 [0.914, 1.138]  ${doubtFor("noise", runs).verdict}`,
+        "protocol-2  1.020 [0.914, 1.138]  no difference shown",
         "protocol-3  1.300 [1.285, 1.315]  faster",
       ]),
     );

@@ -12,8 +12,8 @@ import { resultOf, run, sectionsOf, sourceOf } from "./fixture.ts";
 const at = (replicaCpu, changes = {}) => run(0, { simulated: false, transport: "tcp", replicaCpu, ...changes });
 
 test("outputs state the share", () => {
-  expect(header([at(0.125)])).toContain("0.125 CPU per replica");
-  expect(captionPhrases([at(0.125)])).toContain("0.125 CPU per replica");
+  expect(header([at(0.125)])).toContain("each replica limited to 0.125 CPU cores");
+  expect(captionPhrases([at(0.125)])).toContain("each replica limited to 0.125 CPU cores");
   expect(csvOf([at(0.125)], [])).toMatch(/,replicaCpu\b.*,0\.125\b/s);
 });
 

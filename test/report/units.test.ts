@@ -50,7 +50,7 @@ test("labels have the unit, except in JSON and CSV", () => {
   expect([valueText("jitter", 500), valueText("jitter", "1ms"), valueText("batch", 5)]).toEqual(["500 µs", "1ms", "5"]);
   expect([panelName({ diskSync: 15 }), panelName({ diskSync: 15 }, true)]).toEqual(["diskSync 15 µs", "diskSync 15"]);
   expect(withoutUnits(panelName({ diskSync: 15, think: "1 ms" }))).toBe("diskSync 15, think 1 ms");
-  expect(JSON.stringify(numericAxis("jitter", [0, 500]))).toContain("jitter (µs)");
+  expect(JSON.stringify(numericAxis("jitter", [0, 500], []))).toContain("jitter (µs)");
   expect([7, "7ms"].map((value) => valueNamed("epsilon", value).split(" of ")[1])).toEqual(["7 ms", "7ms"]);
   expect(differenceText({ name: "options.jitter", a: "0", b: "500" })).toBe("jitter is 0µs in A, 500µs in B");
 });

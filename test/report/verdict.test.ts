@@ -10,7 +10,7 @@ const linesOf = (source) =>
 const { invariants: _, ...olderChecks } = run(0).checks;
 const live = { simulated: false, sample: { operations: 1500, keys: 3, of: 90_000 } };
 const like = (facts) => expect.stringMatching(facts);
-const green = like(/^good: ✓ /);
+const green = [like(/^good: ✓ /), like(/^minor: Checks passed/)];
 const grey = like(/^plain: [^✓✗?]/);
 
 /** Expects each line's tone, mark, names and numbers, and leaves the words to a snapshot. */
@@ -23,38 +23,35 @@ test.each([
   [
     "all checks passed",
     [run(0), run(1)],
-    [
-      like(
-        /^good: ✓ .*2 simulated runs.*linearizable, reads, ledger, converged, exactly once, durable, agreement, leaders, invariants/,
-      ),
-    ],
+    [like(/^good: ✓ .*same state.*lost.*twice.*whole history/), like(/^minor: .*2 simulated runs: ([^,]+, ){8}[^,]+$/)],
   ],
   [
     "a check does not apply",
     [run(0), checked(1, { leaders: "unknown" })],
-    [green, like(/^minor: – .*leaders.*Protocol B/)],
+    [...green, like(/^minor: – .*one leader.*Protocol B/)],
   ],
-  ["only one run changed members", [run(0), checked(1, { liveness: true })], [green]],
+  ["only one run changed members", [run(0), checked(1, { liveness: true })], [...green]],
   [
     "a live run was checked on a sample",
     [checked(0, { agreement: "unknown", invariants: "unknown" }, live)],
     [
-      like(/^good: ✓ .*1 run.*linearizable.*sample.*reads, ledger, converged, exactly once, durable, leaders/),
-      like(/^minor: \? .*agreement, invariants/),
+      like(/^good: ✓ .*sample of 1,500 .*after the load.*linearizable/),
+      like(/^minor: .*1 run: ([^,]+, ){6}[^,]+$/),
+      like(/^minor: \? .*one decision.*assertions/),
     ],
   ],
   [
     "a check is undecided in one repeat",
     [run(0), run(1), checked(1, { converged: "unknown" }, { unknown: 2 })],
-    [like(/^plain: (?!.*converged).*3 simulated runs/), like(/^plain: \? .*converged.*Protocol B.*1 run/)],
+    [like(/^plain: (?!.*final state).*3 simulated runs/), like(/^plain: \? .*final state.*Protocol B.*1 run/)],
   ],
   [
     "an older result lacks a check",
     [run(0, { checks: olderChecks }), run(1)],
-    [grey, like(/^plain: \? .*invariants.*Protocol A/)],
+    [grey, like(/^plain: \? .*assertions.*Protocol A/)],
   ],
   ["a run got no replies", [run(0), silent(1)], [grey]],
-  ["only a baseline ran", [baseline(0)], [grey, like(/converged/)]],
+  ["only a baseline ran", [baseline(0)], [grey, like(/final state/)]],
   [
     "a check failed",
     [checked(0, { ledger: false }), run(1), run(2)],
@@ -63,7 +60,7 @@ test.each([
   [
     "a threshold was missed",
     [run(0), run(1, { thresholds: [{ threshold: "response.p99<50ms", held: false }] })],
-    [green, like(/^bad: ✗ .*response.p99<50ms.*1 of 2 runs.*Protocol B/)],
+    [...green, like(/^bad: ✗ .*response.p99<50ms.*1 of 2 runs.*Protocol B/)],
   ],
 ])("the verdict if %s", (_name, runs, lines) => expectLines(sourceOf(resultOf(...runs)), lines));
 
@@ -73,7 +70,8 @@ test("an incomplete result is not green", () =>
 test("a selection names what it leaves out, and a failure among those runs", () => {
   const source = sourceOf(resultOf(run(0), run(1), checked(2, { ledger: false })));
   expectLines(withOnly(new Set(["protocol-0"]), source), [
-    like(/^good: ✓ .*1 simulated run\b/),
+    green[0],
+    like(/^minor: .*1 simulated run\b/),
     like(/^bad: .*Protocol B.*Protocol C.*1 of 2 runs.*Protocol C.*ledger/),
   ]);
 });

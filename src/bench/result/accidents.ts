@@ -7,7 +7,7 @@ import type { Fault } from "../../cluster/faults/scenario.ts";
 import type { MachineUsage } from "../../cluster/measure/usage.ts";
 import { isManagerIn, nodeNameIn } from "./partitions.ts";
 import type { RunResult, Warning } from "./result.ts";
-import { type Rule, warned } from "./warning-rules.ts";
+import { type Advice, type Rule, warned } from "./warning-rules.ts";
 
 type Loss = { readonly rule: "unwritable" | "quorum" | "lost"; readonly cause: string };
 type Signs = {
@@ -18,32 +18,40 @@ type Signs = {
 };
 
 /** Tables and figures call an accident by its `caveat`. */
-const accidentRule = (caveat: string, advice: string, detail: Rule<Signs>["detail"]) =>
+const accidentRule = (caveat: string, advice: Advice, detail: Rule<Signs>["detail"]) =>
   ({ caveat, advice, detail, effect: "accident" }) as const;
 
 /** The worst comes first. */
 export const accidentRules = {
   unwritable: accidentRule(
     "quorum lost to a full or failed disk",
-    "journals could not be written; free or replace the disk",
+    ["the logs could not be written, so the quorum was lost and the run is not ranked", "free or replace the disk"],
     ({ loss }) => (loss?.rule === "unwritable" ? withoutQuorum(loss) : null),
   ),
-  quorum: accidentRule("quorum lost", "the quorum was lost, so nothing was measured; run again", ({ loss }) =>
-    loss?.rule === "quorum" ? withoutQuorum(loss) : null,
+  quorum: accidentRule(
+    "quorum lost",
+    ["the quorum was lost unexpectedly, so the run is not ranked", "run it again"],
+    ({ loss }) => (loss?.rule === "quorum" ? withoutQuorum(loss) : null),
   ),
-  lost: accidentRule("replica lost", "a replica was lost, so not ranked; run again", ({ loss }) =>
-    loss?.rule === "lost"
-      ? `the run lost a replica, so it is not ranked: ${loss.cause} (rule: outside a scenario)`
-      : null,
+  lost: accidentRule(
+    "replica lost",
+    ["a replica was lost unexpectedly, so the run is not ranked", "run it again"],
+    ({ loss }) =>
+      loss?.rule === "lost"
+        ? `the run lost a replica, so it is not ranked: ${loss.cause} (rule: outside a scenario)`
+        : null,
   ),
-  suspended: accidentRule("suspended", "suspended, so not ranked; run again", ({ suspended = 0 }) =>
-    suspended > 0
-      ? `the run was suspended for about ${(suspended / 1e6).toFixed(1)} s, as by Ctrl-Z or a paused container, so it is not ranked (rule: a time in which paxbench neither ran nor waited for a core)`
-      : null,
+  suspended: accidentRule(
+    "suspended",
+    ["paxbench was suspended for a while, so the run is not ranked", "run it again"],
+    ({ suspended = 0 }) =>
+      suspended > 0
+        ? `the run was suspended for about ${(suspended / 1e6).toFixed(1)} s, as by Ctrl-Z or a paused container, so it is not ranked (rule: a time in which paxbench neither ran nor waited for a core)`
+        : null,
   ),
   throttled: accidentRule(
     "throttled by a CPU quota",
-    "throttled by a CPU quota, so not ranked; use whole cores",
+    ["a CPU quota throttled the run, so it is not ranked", "raise the quota, or assign whole cores"],
     ({ quota }) =>
       quota !== undefined && quota.throttled > Math.max(1, throttledShare * quota.periods)
         ? `a CPU quota throttled the run in ${quota.throttled} of ${quota.periods} periods, so it is not ranked; raise the quota, or assign whole cores, as with taskset or --cpuset-cpus (rule: more than one period, and more than ${throttledShare * 100} %)`
@@ -51,7 +59,10 @@ export const accidentRules = {
   ),
   slowed: accidentRule(
     "slowed by its history",
-    "clients were slowed, so not ranked; omit --history",
+    [
+      "clients were slowed so that the whole history could be checked, so the run is not ranked",
+      "measure without --history",
+    ],
     ({ budgetEffect }) =>
       budgetEffect === "slowed"
         ? "the clients were slowed to keep the history whole, so the figures do not show the protocol: measure without --history, or with a lower --rate (rule: always reported)"

@@ -7,7 +7,7 @@ import { readByIn, type RunResult } from "./result.ts";
 import { clientsIn } from "./silence.ts";
 import { missedKinds } from "./spared.ts";
 import { textOf, warned } from "./warning-rules.ts";
-import { hadNoise, ruleNamed } from "./warnings.ts";
+import { adviceFor, hadNoise, ruleNamed } from "./warnings.ts";
 
 /** The runs that a figure or table shows under one name. */
 export interface NamedRuns {
@@ -45,12 +45,16 @@ export const mayBeInLockstep = ({ costs, openLoop, options, work, ...run }: RunR
   (work?.replicas ?? []).some(({ cpu }) => cpu > 0.5);
 
 /** Each replica's site brings its own clients, so in a closed loop a larger cluster can look faster than a small one. */
-function loadNote(series: readonly NamedRuns[]): string[] {
+function loadNote(series: readonly NamedRuns[], isStored = false): string[] {
   const closed = series.flatMap(({ runs }) => runs).filter(({ openLoop }) => !openLoop);
   const sizes = [...Map.groupBy(closed, ({ replicas }) => replicas)].sort(([a], [b]) => a - b);
   const totals = sizes.map(([, own]) => span(own.map(clientsIn).sort((a, b) => a - b)));
-  const parts = sizes.map(([replicas], index) => `${totals[index]} at replicas=${replicas}`);
-  return distinct(totals).length > 1 ? [`the load changes too: clients total ${parts.join(", ")}`] : [];
+  if (distinct(totals).length < 2) return [];
+  const parts = sizes.map(([replicas], index) => `${totals[index]} at replicas=${replicas}`).join(", ");
+  if (isStored) return [`the load changes too: clients total ${parts}`];
+  return [
+    `the load changes too, because each replica brings its own clients (in total ${parts}). Use --rate to give all sizes the same load`,
+  ];
 }
 
 /** Sites without names are all in one place, however many there are. */
@@ -72,7 +76,11 @@ function sitesNote(series: readonly NamedRuns[]): string[] {
 export const clientsNote = (series: readonly NamedRuns[]): string[] => [...sitesNote(series), ...loadNote(series)];
 
 export const lockstepNote = (series: readonly NamedRuns[]): string[] =>
-  noteOn(series, "clients in lockstep may skew results greatly (use --rate or --set think=1ms)", mayBeInLockstep);
+  noteOn(
+    series,
+    "simulated clients without pauses send in waves, which may skew results greatly (use --rate or --set think=1ms)",
+    mayBeInLockstep,
+  );
 
 /** Returns true for a live run of one of our protocols with V8 options and a scheduling policy that paxbench chose. */
 export const isTuned = ({ simulated, external, nonDefault }: RunResult): boolean =>
@@ -82,11 +90,16 @@ export interface Caveat {
   /** A `warning` repeats one that the runs have stored, and a `detour` is a read that took another path. */
   readonly kind: "accident" | "fault" | "warning" | "unbounded" | "unequal" | "detour";
   readonly text: string;
+  /** The text in CSV and JSON, which keep their released wording. */
+  readonly stored: string;
   /** The same in a few words, without options and points. It is null if the conditions imply it. */
   readonly brief: string | null;
 }
 
 export const caveatsOf = (series: readonly NamedRuns[]): string[] => caveatsIn(series).map(({ text }) => text);
+
+export const storedCaveatsOf = (series: readonly NamedRuns[]): string[] =>
+  caveatsIn(series).map(({ stored }) => stored);
 
 /** Returns one note for each reason to doubt the numbers, with the series and points that it concerns. */
 export function caveatsIn(series: readonly NamedRuns[]): Caveat[] {
@@ -98,6 +111,7 @@ export function caveatsIn(series: readonly NamedRuns[]): Caveat[] {
     (rule) => ruleNamed(rule).effect ?? "plain",
   );
   const phraseOf = (rule: string): string => textOf(ruleNamed(rule).caveat, runs)!;
+  const causesOfNoise = noise.map((rule) => adviceFor(rule, runs[0]!)![0]).join(", and ");
   const detours = Map.groupBy(runs.flatMap(detoursOf), ({ text }) => text);
   const detourNotes = [...detours].flatMap(([text, own]) => {
     const shares = distinct(
@@ -111,20 +125,37 @@ export function caveatsIn(series: readonly NamedRuns[]): Caveat[] {
   });
   const warning = (text: string, applies: (run: RunResult) => boolean): Notes => ["warning", text, note(text, applies)];
   const all: Notes[] = [
-    ["accident", "some runs had accidents", accidentNotes(series, "not ranked")],
+    ["accident", "some runs were disturbed", accidentNotes(series, "not ranked")],
     ["fault", "the faults limit the comparison", faultNotes(series)],
     warning("limited by the load generator, so the protocol was not saturated", isGeneratorLimited),
     ["unbounded", null, runs.length > 0 && runs.every(cannotSaturate) ? [unbounded] : note(unbounded, cannotSaturate)],
     ["unequal", "the runs were tuned differently", unequalTuning(runs)],
-    ["unequal", "the runs have different clients", clientsNote(series)],
-    warning(`noisy (${noise.map(phraseOf).join(", ")})`, hadNoise),
+    [
+      "unequal",
+      "the runs have different clients",
+      clientsNote(series),
+      [...sitesNote(series), ...loadNote(series, true)],
+    ],
+    [
+      "warning",
+      causesOfNoise,
+      note(causesOfNoise, hadNoise),
+      note(`noisy (${noise.map(phraseOf).join(", ")})`, hadNoise),
+    ],
     ...plain.map((rule) => warning(phraseOf(rule), (run) => warned(run, rule))),
     ["detour", "some reads took another path", detourNotes],
   ];
-  return all.flatMap(([kind, brief, texts]) => texts.map((text) => ({ kind, text, brief })));
+  return all.flatMap(([kind, brief, texts, stored = texts]) =>
+    texts.map((text, index) => ({ kind, text, stored: stored[index]!, brief })),
+  );
 }
 
-type Notes = readonly [kind: Caveat["kind"], brief: Caveat["brief"], texts: readonly string[]];
+type Notes = readonly [
+  kind: Caveat["kind"],
+  brief: Caveat["brief"],
+  texts: readonly string[],
+  stored?: readonly string[],
+];
 
 /** Returns a note for each kind of accident, as in "suspended, so not ranked: Raft at clients=4". */
 export function accidentNotes(
@@ -267,7 +298,7 @@ export function splitNote(series: readonly NamedRuns[]): string[] {
   const whole = series.flatMap(({ name, runs }) => (runs.some((run) => run.splitsBatches === false) ? name : []));
   const example = whole.length === 0 ? "" : `, as in ${whole.join(", ")},`;
   return [
-    `splitting hot keys from the batches of ${names.join(", ")} costs CPU time; with --set split=never${example} batches stay whole, but one slow replica then holds up all keys`,
+    `in ${names.join(", ")}, requests for hot keys go into batches of their own, which costs CPU time. With --set split=never${example} all requests share their batches, but one slow replica then holds up all keys`,
   ];
 }
 
@@ -311,11 +342,11 @@ function span(all: readonly (string | number | boolean)[]): string {
 }
 
 /** Returns, for example, "Raft, EPaxos at clients=32, 64; Atlas". */
-export function scopeOf(series: readonly NamedRuns[], applies: (run: RunResult) => boolean): string {
+export function scopeOf(series: readonly NamedRuns[], applies: (run: RunResult) => boolean, all = "series"): string {
   const affected = series.filter(({ runs }) => runs.some(applies));
   return [...Map.groupBy(affected, ({ runs }) => pointsOf(runs, applies))]
     .map(([points, own]) => {
-      if (own.length > 1 && own.length === series.length) return `all ${points === "" ? "runs" : `series${points}`}`;
+      if (own.length > 1 && own.length === series.length) return `all ${points === "" ? "runs" : all + points}`;
       return own.map(({ name }) => name).join(", ") + points;
     })
     .join("; ");

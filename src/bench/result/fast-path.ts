@@ -27,6 +27,15 @@ export function fastPathNotes(
   });
 }
 
+/** Returns the same in a few words, to follow the figure of one series, or "" if it needs no explanation. */
+export function fastPathRemark(runs: readonly RunResult[]): string {
+  const [run] = runs;
+  if (run?.alwaysFast === undefined || !isAllFast(runs)) return "";
+  const { replicas, options } = run.alwaysFast.unless;
+  if (options !== undefined) return `   (always so with these options; try ${remedyFor([run])})`;
+  return `   (always so with ${run.replicas} replica${run.replicas === 1 ? "" : "s"}; try --replicas ${replicas})`;
+}
+
 /** Faults can force the slow path on any protocol. A workload without a conflict rate may have conflicts too. */
 const isAllFast = (runs: readonly RunResult[]): boolean =>
   runs.every(({ paths }) => paths?.slow === 0) && runs.some(({ conflictRate }) => conflictRate?.measured !== 0);

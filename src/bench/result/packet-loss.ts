@@ -20,7 +20,10 @@ export const packetLossRules = {
         ? null
         : `a connection carried ${times.toFixed(1)} times what TCP with CUBIC can at this packet loss: the model has no congestion control, so real latency is higher and throughput lower; use smaller values, less load or less loss (rule: more full packets per round trip than both 1.22 ÷ √packetLoss and 1.054 × (round trip in seconds ÷ packetLoss)^0.75)`;
     },
-    advice: "TCP carries less at this packetLoss; expect more latency",
+    advice: [
+      "links carried more data than real TCP can at this packet loss",
+      "expect a higher latency, or lower the load",
+    ],
     caveat: "links carried more than TCP can at this packet loss",
   },
   idle: {
@@ -30,7 +33,10 @@ export const packetLossRules = {
         ? null
         : `after ${wholePercent(share)} of the packets, their connection was idle for a round trip, so the latencies are lower bounds: the model resends a lost packet after 9/8 of a round trip, but Linux needs a later packet to notice the loss, or else at least a round trip and 200 ms (rule: more than ${wholePercent(loneShare)})`;
     },
-    advice: "idle TCP notices packetLoss later; expect longer tails",
+    advice: [
+      "connections were often idle, and real TCP then notices a lost packet later than this model does",
+      "expect a higher tail latency",
+    ],
     caveat: "idle connections notice a lost packet later than modelled",
   },
 } satisfies Record<string, Rule<Observed>>;

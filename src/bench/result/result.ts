@@ -330,6 +330,8 @@ export interface RunResult extends Predicted, Verdicts {
   readonly options: Readonly<Record<string, string | number | boolean>>;
   /** Options of the protocol, the workload and the harness that are not at their defaults. Absent in older results. */
   readonly nonDefault?: Readonly<Record<string, string | number | boolean>>;
+  /** The keys of `nonDefault` that the harness chose, such as scaled timers. Absent if there are none, and in older results. */
+  readonly automaticOptions?: readonly string[];
   /** How many replicas may fail while the protocol is sure to continue. Null if unknown, absent in older results. */
   readonly toleratedFailures?: number | null;
   /** Only runs with faults have it. `replicas` is null if the protocol does not declare when it reacts. */

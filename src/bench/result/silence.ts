@@ -6,11 +6,13 @@ import { type Rule, warned } from "./warning-rules.ts";
 
 type Observed = Omit<RunResult, "warnings" | "thresholds"> & { readonly interrupted?: boolean };
 
+const fixFirst = "fix the failed check first";
+
 export const silenceRules = {
   silent: {
     detail: (run) =>
       run.completed > 0 ? null : `no request got a reply during the measurement; ${remedyOf(run)} (rule: no replies)`,
-    advice: (run) => `no request got a reply; ${remedyOf(run)}`,
+    advice: (run) => ["no request got a reply", remedyOf(run)],
     caveat: "no replies",
   },
   stopped: {
@@ -20,7 +22,10 @@ export const silenceRules = {
         ? null
         : `the replies stopped for good within the first ${ms / 1000} s, and ${run.failed + run.unknown} of the requests got none, so the figures are no measurement; look for a deadlock, a broken connection or a collapse under the load (rule: no fault, and no reply even after the load had ended)`;
     },
-    advice: "the replies stopped for good; look for a deadlock",
+    advice: ({ violations }) => [
+      "the replies stopped for good, although no fault was injected",
+      violations.length > 0 ? fixFirst : "look for a deadlock",
+    ],
     caveat: "the replies stopped for good without a fault",
     symptomOf: ["ramp"],
   },
@@ -54,6 +59,7 @@ function endOfReplies(run: Observed): number | null {
 
 /** More time helps only if no timeout ends before a round trip, and the run had room for just a few of them. */
 const remedyOf = (run: Observed): string => {
+  if (run.violations.length > 0) return fixFirst;
   if (run.latencyMs.response.count + run.failed + run.unknown === 0) return "none was sent, so use a longer --duration";
   const tripMs = Math.max(0, ...run.sites.map(({ floorMs }) => floorMs ?? 0));
   if (Number(run.options["run.requestTimeout"] ?? run.options["requestTimeout"]) < tripMs)

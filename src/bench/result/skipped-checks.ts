@@ -65,9 +65,9 @@ const reasonOf = (check: CheckName, run: RunResult) => {
   if (check === "linearizable" && run.stateMachine && checks.invariants === false)
     return missing("a machine with a mistake cannot serve as the model");
   if (check === "linearizable" || check === "serializable")
-    return missing(warned(run, "history") ? "not decided" : "--history");
+    return missing(warned(run, "history") ? "not decided" : "needs --history");
   if (check === "invariants" && warned(run, "invalid")) return missing("a message of a correct replica was dropped");
-  if (!simulated && ofSimulator.includes(check)) return missing("simulator only");
+  if (!simulated && ofSimulator.includes(check)) return missing("needs --transport sim");
   if (lost) return missing("acknowledged writes were lost before");
   if (check === "converged" || check === "durable") return missing(unfinished(run));
   if (check !== "leaders") return cannot("no decisions reported");

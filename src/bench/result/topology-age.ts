@@ -21,4 +21,4 @@ const ages = new Map(
 export const ageOf = (name: string): TopologyAge | undefined => ages.get(name.split("@", 1)[0]!);
 
 export const ageText = ({ year, newer }: TopologyAge): string =>
-  `round trips of ${year ?? "an unknown year"}${newer === undefined ? "" : `, newer in ${newer}`}`;
+  `round trips measured in ${year ?? "an unknown year"}${newer === undefined ? "" : `; ${newer} has newer ones`}`;

@@ -30,9 +30,9 @@ export const traitorNotes = (series: readonly NamedRuns[]): string[] =>
     if (dropped === 0 && runs.every(({ traitors }) => traitors!.replicas.length === 0)) return [tolerance];
     const drops = `${dropped.toLocaleString("en-US")}${runs.length > 1 ? " in all runs" : ""}`;
     return [
-      `${tolerance}; traitors, which are not checked: ${[...sets].join(" or ")}; invalid messages dropped: ${drops}`,
+      `${tolerance}; numbers of the Byzantine replicas, which are not checked: ${[...sets].join(" or ")}; invalid messages dropped: ${drops}`,
     ];
   });
 
 const toleranceOf = ({ traitors, replicas, partitions }: RunResult): string =>
-  `${traitorsText(traitors!.tolerated)} ${partitions === undefined ? `among ${replicas} replica${replicas === 1 ? "" : "s"}` : "in each group"}`;
+  `${traitors!.tolerated || "no"} Byzantine replica${traitors!.tolerated > 1 ? "s" : ""} ${partitions === undefined ? `among ${replicas}` : "in each group"}`;

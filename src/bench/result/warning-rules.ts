@@ -7,14 +7,17 @@ export type WarningRule = keyof typeof rules;
 
 type Text<Subject> = string | ((subject: Subject) => string);
 
+/** Each of these becomes a sentence. */
+export type Advice = readonly [happened: string, remedy: string];
+
 export interface Rule<Observed = never> {
   /** Returns what was observed together with the rule's condition, or null if there is nothing to report. */
   readonly detail: (run: Observed) => string | null;
   /** Returns the flags that would help, if only the plan knows them. The warning stores them for `advice`. */
   readonly flags?: (run: Observed) => readonly string[];
-  /** The short summary prints this problem and its remedy. It leaves room for the affected runs within 80 columns. */
-  readonly advice?: Text<RunResult>;
-  /** Figures and tables carry this. Rules about checks or cleanup have none, and the generator has a note of its own. */
+  /** People read this first, in the terminal and on the page. */
+  readonly advice?: Advice | ((run: RunResult) => Advice);
+  /** Figures and tables carry this, also in CSV. Rules about checks or cleanup have none, and the generator has a note of its own. */
   readonly caveat?: Text<readonly RunResult[]>;
   /** After noise only repeats can show a difference, and a run with an accident is not ranked. */
   readonly effect?: "noise" | "accident";

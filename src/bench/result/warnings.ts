@@ -19,7 +19,7 @@ import { starvation } from "./starved.ts";
 import { traitorsText } from "./traitors.ts";
 import { attemptsOf, dominantShare, dominates } from "./transactions.ts";
 import { minBias, riseOf } from "./warm-up.ts";
-import type { Remedy, Rule } from "./warning-rules.ts";
+import type { Advice, Remedy, Rule } from "./warning-rules.ts";
 
 /** Keeps the names of the rules as a type, and nothing else of them. */
 const named = <Name extends string>(all: Record<Name, Rule<Observed>>) => all;
@@ -32,7 +32,10 @@ const ordered = named({
       traitors?.tooMany === true
         ? `the protocol tolerates ${traitorsText(traitors.tolerated)} and the run had more, so a violation shows no bug, and a check that held may fail in the next run (rule: always reported)`
         : null,
-    advice: "more traitors than tolerated, so checks may fail; use fewer",
+    advice: [
+      "there were more Byzantine replicas than the protocol tolerates, so checks may fail",
+      "use a scenario with fewer",
+    ],
     caveat: "more traitors than the protocol tolerates",
   },
   invalid: {
@@ -40,7 +43,7 @@ const ordered = named({
       traitors?.unexplainedDrop
         ? `${traitors.unexplainedDrop}; ${traitors.tooMany ? "traitors may have misled one of the two" : "one of the two is faulty"}, so the invariants are not decided (rule: one or more)`
         : null,
-    advice: "an honest replica's message was invalid; debug with fuzz",
+    advice: ["a correct replica sent an invalid message", "use paxbench fuzz to find the bug"],
     caveat: "a replica that is no traitor sent an invalid message",
   },
   reads: {
@@ -48,7 +51,7 @@ const ordered = named({
       readBy === "log" || wantsNoReads || external || completed === 0 || latencyMs.byOperation?.read.count !== 0
         ? null
         : `--read-by ${readBy} had no effect, because the workload made no reads; add --set reads=0.9 or --workload ycsb (rule: no reads)`,
-    advice: "--read-by had no reads to act on; add --set reads=0.9",
+    advice: ["the workload made no reads, so --read-by had no effect", "add --set reads=0.9"],
     caveat: "the workload made no reads",
   },
   ask: {
@@ -63,7 +66,10 @@ const ordered = named({
       completed === 0
         ? null
         : `the protocol reported no leader, so ask=leader sent all its clients to one replica; --set ${protocol}.ask=nearest spreads them (rule: ask=leader, and no leader)`,
-    advice: "no leader, yet all clients asked one replica; set NAME.ask",
+    advice: [
+      "all clients sent to one replica, although the protocol has no leader",
+      "spread them with --set PROTOCOL.ask=nearest",
+    ],
     caveat: "no leader, yet all clients asked one replica",
   },
   generator: {
@@ -77,9 +83,9 @@ const ordered = named({
           } (rule: the run's limit is the generator)`
         : null,
     flags: ({ generatorRemedies = [] }) => generatorRemedies.map(({ flag }) => flag),
-    advice: (run): string => {
-      const { flags = [] } = run.warnings.find(({ rule }): boolean => rule === "generator")!;
-      return `${flags.length > 1 ? "generator-bound" : "the load generator was the limit"}; ${generatorRemedy(run, flags)[0]}`;
+    advice: (run): Advice => {
+      const flags = run.warnings.find(({ rule }): boolean => rule === "generator")?.flags;
+      return ["the load generator was the limit, so the protocol was not saturated", generatorRemedy(run, flags)[0]];
     },
     symptomOf: ["accident", "ramp"],
   },
@@ -90,8 +96,8 @@ const ordered = named({
         : null,
     advice: (run) =>
       hadFaults(run)
-        ? "throughput fell behind under faults; compare without them"
-        : "throughput fell behind the offered load; lower --rate",
+        ? ["throughput fell behind the offered load", "run without the scenario to see whether its faults caused that"]
+        : ["throughput fell behind the offered load", "lower --rate"],
     caveat: "throughput fell behind the offered load",
     symptomOf: ["accident", "ramp"],
   },
@@ -100,13 +106,16 @@ const ordered = named({
       openLoop === null || openLoop.dropped === 0
         ? null
         : `${openLoop.dropped} of ${openLoop.arrived} requests were dropped, and the latencies do not include them; a client keeps ${openLoop.raisedFrom ? `${openLoop.raisedFrom} to` : "at most"} ${openLoop.outstanding} open, so raise --set outstanding (rule: one or more)`,
-    advice: "latencies omit dropped requests; raise --set outstanding",
+    advice: [
+      "clients had too many open requests and dropped new ones, which the latencies do not include",
+      "raise --set outstanding",
+    ],
     caveat: "dropped requests are missing from the latencies",
     symptomOf: ["ramp"],
   },
   starved: {
     detail: (run) => (run.loadMoves === true ? null : starvation(run)),
-    advice: "a site got hardly any replies; load all equally with --rate",
+    advice: ["the clients of one site got hardly any replies", "use --rate to give all sites the same load"],
     caveat: "a site was starved, which pooled latencies hide",
   },
   late: {
@@ -118,7 +127,7 @@ const ordered = named({
         ? null
         : `1 % of the requests were sent at least ${ms(p99)} late, and their latency includes that delay (rule: more than 1 ms and a tenth of response p99)`;
     },
-    advice: "requests were sent late, which adds latency; lower --rate",
+    advice: ["the load generator sent requests late, and their latency includes that delay", "lower --rate"],
     caveat: "requests were sent late",
     symptomOf: ["accident", "ramp"],
   },
@@ -131,7 +140,7 @@ const ordered = named({
         ? null
         : `requests timed out without a fault and were sent again, which adds load and can make an overloaded cluster collapse; use fewer clients, or --set requestTimeout=${2 * Math.ceil(p99)} (rule: p99 is above requestTimeout, ${requestTimeoutMs} ms)`;
     },
-    advice: "clients timed out and retried; raise --set requestTimeout",
+    advice: ["clients timed out and sent their requests again", "use fewer --clients, or raise --set requestTimeout"],
     caveat: "clients timed out and repeated requests",
     symptomOf: ["accident"],
   },
@@ -140,7 +149,7 @@ const ordered = named({
       requestShare < 0.01
         ? null
         : `clients' requests needed ${wholePercent(requestShare)} of a link between two sites, but in a live run they do not queue with the replicas' messages, so the link may have carried more than its bandwidth; --transport sim has one queue (rule: 1 % or more)`,
-    advice: "links may have exceeded their bandwidth; use --transport sim",
+    advice: ["links may have carried more than their bandwidth", "use --transport sim, which enforces it"],
     caveat: "clients' requests did not share the links' bandwidth with replicas",
   },
   ...packetLossRules,
@@ -149,7 +158,7 @@ const ordered = named({
       steady === null || steady.found
         ? null
         : `noisy: throughput did not become steady within ${steady.limitMs / 1000} s of warm-up (rule: ${steady.rule})`,
-    advice: "throughput did not become steady; use a longer --warmup",
+    advice: ["throughput did not become steady during the warm-up", "use a longer --warmup"],
     caveat: "no steady state",
     effect: "noise",
     symptomOf: ["accident"],
@@ -164,7 +173,7 @@ const ordered = named({
       const end = steadyAfterMs === null ? ", and it rose until the second half or later" : "";
       return `throughput was still rising when the measurement began: in the first ${lowMs / 1000} s it was ${wholePercent(level)} of its later level${end}; use --warmup ${warmup} (rule: a low start that costs more than ${wholePercent(minBias)} of the operations, and more than random variation)`;
     },
-    advice: "throughput was still rising; use a longer --warmup",
+    advice: ["throughput was still rising when the measurement began", "use a longer --warmup"],
     caveat: "warm-up too short, throughput was still rising",
     symptomOf: ["accident"],
   },
@@ -176,7 +185,7 @@ const ordered = named({
         `the measurement includes the failover after a crash at the start: ${sign}; use a longer --warmup (rule: no warm-up, or an election, a backlog or a request that outlasts it)`
       );
     },
-    advice: "the failover was measured too; use a longer --warmup",
+    advice: ["the measurement includes the failover after the crash at the start", "use a longer --warmup"],
     caveat: "includes the failover after the crash at the start",
   },
   dispersion: {
@@ -191,7 +200,7 @@ const ordered = named({
       if (deviation <= (2 * usual * latencyMs.response.mean) / intervalMs) return null;
       return `noisy: throughput varied by ${wholePercent(deviation / usual)} during the run (rule: its standard deviation over ${counts.length} intervals is above ${wholePercent(dispersed)} of the mean, twice the open requests, and 3 times that of random arrivals)`;
     },
-    advice: "throughput varied widely; use a longer --duration",
+    advice: ["throughput varied widely during the measurement", "use a longer --duration"],
     caveat: "throughput varied",
     effect: "noise",
     symptomOf: ["accident"],
@@ -205,7 +214,7 @@ const ordered = named({
         ? null
         : `noisy: other programs used ${others.toFixed(1)} of ${machine.cores} cores during the run (rule: more than ${othersCores}, and ${wholePercent(othersShare)} of the cores that the run left free)`;
     },
-    advice: "other programs used the CPUs; run on an idle machine",
+    advice: ["other programs used the CPUs during the measurement", "run again on an idle machine"],
     caveat: "other programs",
     effect: "noise",
     symptomOf: ["accident"],
@@ -215,7 +224,7 @@ const ordered = named({
       machine?.stolenCores === undefined || machine.stolenCores <= stolenShare * machine.cores
         ? null
         : `noisy: the hypervisor gave ${wholePercent(machine.stolenCores / machine.cores)} of the CPU time to other machines (rule: more than ${wholePercent(stolenShare)})`,
-    advice: "other virtual machines used the CPUs; use dedicated cores",
+    advice: ["other virtual machines used the CPUs during the measurement", "use a machine with dedicated cores"],
     caveat: "other virtual machines",
     effect: "noise",
   },
@@ -226,7 +235,7 @@ const ordered = named({
         ? null
         : `noisy: a replica did not get its ${run.replicaCpu} of a core, and lost ${wholePercent(lost)} of the time waiting for a real one; lower --replica-cpu, or use an idle machine (rule: more than ${wholePercent(deniedShare)})`;
     },
-    advice: "replicas did not get their share; lower --replica-cpu",
+    advice: ["replicas got less CPU time than --replica-cpu gives them", "lower --replica-cpu, or use an idle machine"],
     caveat: "replicas did not get their share of a core",
     effect: "noise",
     symptomOf: ["accident"],
@@ -236,7 +245,7 @@ const ordered = named({
       isUnsynced === true
         ? "the journals were in memory (tmpfs), where a sync does nothing, so this run's durability is wal; put --out, or the cluster's data folder, on a disk (rule: always reported)"
         : null,
-    advice: "fsync does nothing on tmpfs; put the journals on a disk",
+    advice: ["the logs were on tmpfs, where fsync does nothing", "put --out, or the cluster's data folder, on a disk"],
     caveat: "journals were on tmpfs, where a sync does nothing",
   },
   exceptions: {
@@ -244,32 +253,35 @@ const ordered = named({
       exceptions
         ? `${exceptions}; each made the replicas rebuild their state, which a CommandError avoids (rule: one or more)`
         : null,
-    advice: "exceptions forced rebuilds of the state; throw CommandError",
+    advice: [
+      "the state machine threw exceptions, and each made the replicas rebuild their state",
+      "throw a CommandError instead",
+    ],
     caveat: "exceptions made the replicas rebuild their state",
   },
   errors: {
     detail: ({ outside, faults }) =>
       outside?.errors && faults === null ? `${outside.errors} (rule: one or more, without a scenario)` : null,
-    advice: "the system returned errors; check its logs, or lower the load",
+    advice: ["the system returned errors", "check its logs, or lower the load"],
     caveat: "the system returned errors",
   },
   remains: {
     detail: ({ outside }) => (outside?.remains ? `${outside.remains} (rule: always reported)` : null),
-    advice: "data was left in the cluster; delete what --verbose names",
+    advice: ["the run left data in the cluster", "delete the keys that the warning in result.json names"],
   },
   lagging: {
     detail: ({ lagging }) =>
       lagging
         ? "a replica was still executing requests or catching up when the run ended, so convergence was not checked (rule: always reported)"
         : null,
-    advice: "a replica was still at work at the end; lower the load",
+    advice: ["a replica was still catching up at the end, so the final states were not compared", "lower the load"],
   },
   members: {
     detail: ({ changedTo = [], faults }) =>
       changedTo.length === 0 || (faults?.changes?.length ?? 0) > 0
         ? null
         : `an operator changed the members during the run, to ${changedTo.map((members) => members.join(" ")).join(", then to ")}: use a scenario to measure what that costs (rule: always reported)`,
-    advice: "an operator changed the members; use a scenario for that",
+    advice: ["an operator changed the cluster's members during the run", "use a --scenario to measure what that costs"],
     caveat: "membership changed during the run",
   },
   maintenance: {
@@ -279,7 +291,7 @@ const ordered = named({
       const more = others.length === 0 ? "" : `; steps that were not done: ${others.length + 1}`;
       return `the ${maintenanceText(first.type, first.replica)} was not done, because ${first.note}${more} (rule: always reported)`;
     },
-    advice: "a transfer or snapshot was not done; move or remove the step",
+    advice: ["a leader transfer or a snapshot of the scenario did not take place", "move or remove that step"],
     caveat: "a transfer or snapshot of the scenario was not done",
   },
   history: {
@@ -295,7 +307,7 @@ const ordered = named({
         ? null
         : `${kinds} in the history that was checked, so the verdict says nothing of one that does (rule: five or more attempts)`;
     },
-    advice: "one kind of operation never succeeded; check its handler",
+    advice: ["one kind of operation never succeeded", "check the code that handles it"],
     caveat: "one kind of operation never succeeded",
   },
   shortened: {
@@ -303,7 +315,10 @@ const ordered = named({
       budgetEffect === "shortened"
         ? `the history was filling up, so the run warmed up for ${inSeconds(warmupMs)} and measured ${inSeconds(durationMs)}; all operations were recorded (rule: always reported)`
         : null,
-    advice: "measured for less time, to fit the history; omit --history",
+    advice: [
+      "the run ended early, so that its whole history could be checked",
+      "omit --history to measure for the full time",
+    ],
     caveat: "measured for a shorter time, to keep the history whole",
   },
   slowed: accidentRules.slowed,
@@ -315,7 +330,7 @@ const ordered = named({
       leaderChanges <= Math.max(1, durationMs / electionsIn) * elections * (partitions?.length ?? 1)
         ? null
         : `the leader changed ${leaderChanges} times without a fault: the election timeout is too short, or a timer is not reset (rule: more than ${elections}, and more than ${elections} in ${electionsIn / 1000} s${(partitions?.length ?? 1) > 1 ? ", for each partition" : ""})`,
-    advice: "leaders changed without a fault; raise the election timeout",
+    advice: ["the leader changed several times without a fault", "raise the election timeout"],
     caveat: "the leader changed without a fault",
     symptomOf: ["accident"],
   },
@@ -324,7 +339,10 @@ const ordered = named({
       copies === undefined || copies.reducedMs === 0
         ? null
         : `the cluster kept fewer than ${copies.configured} copies of the data for ${inSeconds(copies.reducedMs)} of the measured ${inSeconds(durationMs)}, and only ${copies.fewest} at the lowest: fewer copies cost less and survive fewer failures (rule: always reported)`,
-    advice: "kept fewer copies, which is cheaper; compare without faults",
+    advice: [
+      "the cluster kept fewer copies of the data for a while, which is faster and less safe",
+      "also compare the protocols without faults",
+    ],
     caveat: (runs) => {
       const reduced = runs.flatMap(({ copies }) => (copies?.reducedMs ? [copies] : []));
       const fewest = Math.min(...reduced.map((copies) => copies.fewest));
@@ -340,7 +358,10 @@ const ordered = named({
         return null;
       return `conflicts come from batches: ${wholePercent(commands)} of requests were in a command that conflicted with another replica's, but only ${wholePercent(requests)} conflicted themselves; --set batch=1 turns batching off (rule: more than ${batched} times as many, and ${wholePercent(minBatched)} of all requests more)`;
     },
-    advice: "batching added conflicts; --set batch=1 turns it off",
+    advice: [
+      "requests without conflicts were batched with conflicting ones, which added conflicts",
+      "use --set batch=1 to turn batching off",
+    ],
     caveat: "batching added conflicts",
   },
   uneven: {
@@ -354,7 +375,7 @@ const ordered = named({
       if (busiest.completed <= Math.max(maxShare * even, even + byChance(even, 4))) return null;
       return `the load was uneven: partition ${busiest.partition} served ${wholePercent(busiest.completed / completed)} of the operations, ${(busiest.completed / even).toFixed(1)} times an even share; a hot key cannot be split, new keys may all fall into one range, and a closed loop favours near leaders (rule: more than ${maxShare} times, beyond random variation)`;
     },
-    advice: "the partitions' load was uneven; spread keys and leaders",
+    advice: ["one partition got much more than its share of the load", "spread the keys and the leaders more evenly"],
     caveat: "uneven load on the partitions",
   },
   aborts: {
@@ -362,7 +383,7 @@ const ordered = named({
       counts === undefined || !dominates("aborts", counts)
         ? null
         : `${wholePercent(counts.aborts / attemptsOf(counts))} of the attempts at transactions were aborted; throughput includes those whose condition failed, so compare write commits/s, or use more keys or fewer clients (rule: more than ${wholePercent(dominantShare)})`,
-    advice: "many transactions aborted; use more keys or fewer clients",
+    advice: ["many transactions were aborted", "use more keys or fewer --clients"],
     caveat: "many transactions were aborted",
   },
   expired: {
@@ -370,7 +391,7 @@ const ordered = named({
       counts === undefined || faults !== null || !dominates("expiredReads", counts)
         ? null
         : `${wholePercent(counts.expiredReads / attemptsOf(counts))} of the attempts at transactions were snapshot reads whose versions had been dropped, and latency includes their retries; raise --set versions (rule: more than ${wholePercent(dominantShare)})`,
-    advice: "many snapshot reads expired; raise --set versions",
+    advice: ["many snapshot reads were repeated, because their versions had expired", "raise --set versions"],
     caveat: "many snapshot reads expired and were repeated",
   },
   crypto: {
@@ -381,12 +402,12 @@ const ordered = named({
         ? null
         : `the costs ${costs.name} have no ${free.join(", ")}, so that work was free; add them to the file, or run paxbench calibrate (rule: a Byzantine protocol, and a missing cost)`;
     },
-    advice: "digests or signatures were free; add them to the cost file",
+    advice: ["digests or signatures took no CPU time", "add their costs to the cost file"],
     caveat: "digests or signatures were free",
   },
   profiler: {
     detail: ({ profiled }) => (profiled ? "measured under a profiler, which adds overhead (rule: --cpu-prof)" : null),
-    advice: "the profiler added overhead; measure without --cpu-prof",
+    advice: ["the profiler slowed the run down", "measure without --cpu-prof"],
     caveat: "measured under a profiler",
   },
 });
@@ -397,7 +418,15 @@ export const rules = { ...accidentRules, ...ordered };
 export const ruleNamed = (name: string): Omit<Rule, "detail"> =>
   Object.hasOwn(rules, name)
     ? rules[name as Warning["rule"]]
-    : { advice: `warning "${name}"`, caveat: `warning "${name}"` };
+    : {
+        advice: [`the result has the unknown warning "${name}"`, "open it with a later version of paxbench"],
+        caveat: `warning "${name}"`,
+      };
+
+export const adviceFor = (rule: string, run: RunResult): Advice | undefined => {
+  const { advice } = ruleNamed(rule);
+  return typeof advice === "function" ? advice(run) : advice;
+};
 
 export const hadNoise = (run: RunResult): boolean =>
   run.warnings.some(({ rule }) => ruleNamed(rule).effect === "noise");
@@ -419,10 +448,11 @@ const generatorRemedy = (
       "use fewer clients",
       "the same thread carries the nodes' messages, so use fewer clients, or a topology with distances",
     ];
-  if (external) return ["give it its own machine", "run paxbench on a fast machine of its own, with --endpoints"];
+  if (external)
+    return ["run paxbench on a machine of its own", "run paxbench on a fast machine of its own, with --endpoints"];
   if (flags.length > 0) return [`use ${flags.join(" or ")}`, `use ${flags.join(", or ")}`];
   return [
-    "add more with --cluster",
+    "use --cluster with more load generators",
     "compare CPU/op, or use --cluster with more load generators on cores of their own",
   ];
 };

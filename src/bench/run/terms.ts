@@ -16,12 +16,20 @@ import type { Outcome } from "./outcome.ts";
 
 type Terms = Pick<
   RunResult,
-  "nonDefault" | "toleratedFailures" | "multicast" | "splitsBatches" | "readPaths" | "failureDetection" | "alwaysFast"
+  | "nonDefault"
+  | "automaticOptions"
+  | "toleratedFailures"
+  | "multicast"
+  | "splitsBatches"
+  | "readPaths"
+  | "failureDetection"
+  | "alwaysFast"
 >;
 type Values = Readonly<Record<string, OptionValue>>;
 
 export const termsOf = (plan: Plan, run: PlannedRun, { recorder, replicasReported }: Outcome): Terms => ({
   nonDefault: nonDefaultOf(plan, run.protocol),
+  ...automaticOptionsOf(plan, run.protocol),
   toleratedFailures: run.protocol.toleratedFailures ?? null,
   ...(run.protocol.multicast && { multicast: true }),
   ...(run.protocol.commutative &&
@@ -32,6 +40,15 @@ export const termsOf = (plan: Plan, run: PlannedRun, { recorder, replicasReporte
     failureDetection: { replicas: run.protocol.failureDetection ?? null, clientTimeoutMs: plan.harness.requestTimeout },
   }),
 });
+
+const bareName = (setting: string): string => setting.split("=", 1)[0]!.split(".").at(-1)!.trim().toLowerCase();
+
+/** Flags can set the options of a workload, and a cluster's file has options too, so neither are the harness' choice. */
+const automaticOptionsOf = (plan: Plan, protocol: SubjectUse): Pick<Terms, "automaticOptions"> => {
+  const given = [...plan.typed.set, ...Object.keys(plan.workload.options)].map(bareName);
+  const automaticOptions = Object.keys(nonDefaultOf(plan, protocol)).filter((key) => !given.includes(bareName(key)));
+  return plan.cluster === null && automaticOptions.length > 0 ? { automaticOptions } : {};
+};
 
 /** A read through the log takes no other path, and only its client knows that it is a read. */
 const readPathsOf = (readBy: ReadKind, counts: Counts): Pick<Terms, "readPaths"> => {

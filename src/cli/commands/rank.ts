@@ -56,7 +56,7 @@ export default class Rank extends Command {
       by: Flags.string({
         default: "mean",
         helpValue: "mean|p99",
-        description: "rank by mean latency, averaged over sites, or by the p99 of the worst site",
+        description: "rank by mean latency (averaged over sites), or by the p99 of the worst site",
       }),
       threshold: Flags.string({
         ...repeatable,

@@ -32,12 +32,13 @@ const mostColumns = 3;
 export function bars(measure: Measure, key: string | null, setting: Setting, medium: Medium): TopLevelSpec | null {
   const points = pointsOf(setting, key);
   const panels = points.map(({ x, panel, entries }) => {
-    const heading = key === null ? "" : [spoken(panel, setting.series), valueNamed(key, x)].filter(Boolean).join(", ");
+    const heading =
+      key === null ? "" : [spoken(panel, setting.series), valueNamed(key, x, setting.runs)].filter(Boolean).join(", ");
     return { heading, measure, entries };
   });
   const rows = panels.flatMap(({ heading, entries }) => entries.map((entry) => ({ ...entry, label: heading })));
   const isAlone = key !== null && setting.series.length === 1;
-  const title = phrase(measure.title, key === null ? "" : `by ${titleOf(key)}`);
+  const title = phrase(measure.title, key === null ? "" : `by ${titleOf(key, setting.runs)}`);
   const shown = isAlone ? [{ heading: setting.series[0]!.label, measure, entries: rows }] : panels;
   return drawn(
     pooled(title, setting, measure),

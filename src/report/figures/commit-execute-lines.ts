@@ -49,17 +49,17 @@ export function commitExecuteLines(key: string, setting: Setting, medium: Medium
   }));
   const names = quantiles.map(({ name }) => name);
   const axis = axisOver("median", axisTitle(anyLatency, setting), range);
-  const tip = hover(sweptPosition(key), `datum.kind + ' ' + ${spreadText("median", "low", "high", "ms")}`);
+  const tip = hover(sweptPosition(key, setting), `datum.kind + ' ' + ${spreadText("median", "low", "high", "ms")}`);
   const grid = { field: "quantile", names, columns: 1, width, height, y: axis };
   const { body } = panels(rows, grid, medium, (y) => ({
-    encoding: { x: numericAxis(key, xs), y },
+    encoding: { x: numericAxis(key, xs, setting.runs), y },
     layer: [
       lineLayer(series, legend, twoKinds("kind", "execute", "commit", medium)),
       markLayer(series, legend, tip),
       ...limitedLayer(points, {}, medium),
     ],
   }));
-  const title = pooled(`Latency to commit and to execution by ${titleOf(key)}`, setting);
+  const title = pooled(`Latency to commit and to execution by ${titleOf(key, setting.runs)}`, setting);
   const notes = ["Only protocols that execute later than they commit are shown."];
   return {
     ...body,

@@ -19,8 +19,9 @@ export const wrap = (text: string, width: number): string[] =>
 
 /** Rewords the name of a panel of these series for readers, from "valueBytes 4096" to "4 KiB values". */
 export function spoken(panel: string, series: readonly Series[]): string {
-  const varied = series.flatMap(({ runs }) => runs.flatMap(({ result }) => Object.entries(result.varied ?? {})));
-  const names = new Map(varied.map(([key, value]) => [panelName({ [key]: value }), valueNamed(key, value)]));
+  const runs = series.flatMap((one) => one.runs.map(({ result }) => result));
+  const varied = runs.flatMap((run) => Object.entries(run.varied ?? {}));
+  const names = new Map(varied.map(([key, value]) => [panelName({ [key]: value }), valueNamed(key, value, runs)]));
   return panel.replaceAll(/[^,: ][^,:]*/g, (part) => names.get(part) ?? part);
 }
 

@@ -44,7 +44,7 @@ export function latencyBySiteOver(key: string, setting: Setting, medium: Medium)
     runs: runsAt([one]),
     latencyAt: response,
   }));
-  return siteBars(`Response latency by site and ${titleOf(key)}`, points, setting, medium);
+  return siteBars(`Response latency by site and ${titleOf(key, setting.runs)}`, points, setting, medium);
 }
 
 export function siteBars(

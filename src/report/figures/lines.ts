@@ -135,7 +135,7 @@ export function limitedLayer<Encoding extends object>(
   const unsaturated = `limited by the load generator${paper ? "" : ": the protocol was not saturated"}`;
   const rings = [
     { field: "limited" as const, colour: alarm, datum: unsaturated },
-    { field: "accident" as const, colour: ink, datum: "accident: not ranked" },
+    { field: "accident" as const, colour: ink, datum: "disturbed run: not ranked" },
   ].filter(({ field }) => points.some((point) => point[field]));
   const scale = { domain: rings.map(({ datum }) => datum), range: rings.map(({ colour }) => colour) };
   const legend = {

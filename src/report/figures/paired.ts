@@ -126,17 +126,23 @@ export function pairedOver(
     layer: [
       lineAtOne("y"),
       {
-        encoding: { x: kind === "lines" ? numericAxis(key, xs as number[]) : wordAxis(key, xs), y },
+        encoding: {
+          x: kind === "lines" ? numericAxis(key, xs as number[], setting.runs) : wordAxis(key, xs, setting),
+          y,
+        },
         layer: [
           ...(kind === "lines" ? [lineLayer(series, legend)] : []),
           boundsLayer(series, legend),
-          markLayer(series, legend, hover(sweptPosition(key), valueTip)),
+          markLayer(series, legend, hover(sweptPosition(key, setting), valueTip)),
           ...limitedLayer(rows, {}, medium),
         ].map((layer) => ({ ...layer, mark: { ...layer.mark, xOffset: { expr: "datum.dx" } } })),
       },
     ],
   }));
-  return { ...body, ...frame(`${title} by ${titleOf(key)}`, withGaps(setting, measure.of), medium, { notes, parts }) };
+  return {
+    ...body,
+    ...frame(`${title} by ${titleOf(key, setting.runs)}`, withGaps(setting, measure.of), medium, { notes, parts }),
+  };
 }
 
 /** Returns what both figures need, or null if there is no ratio to show. */
@@ -179,10 +185,10 @@ function lineAtOne(channel: "x" | "y") {
   };
 }
 
-function wordAxis(key: string, xs: readonly (string | number)[]) {
+function wordAxis(key: string, xs: readonly (string | number)[], setting: Setting) {
   const labels = xs.map((x) => valueText(key, x));
   const axis = {
-    title: titleOf(key),
+    title: titleOf(key, setting.runs),
     labelAngle: labels.join("").length > 30 ? -90 : 0,
     labelExpr: lookUp(xs, labels),
   };

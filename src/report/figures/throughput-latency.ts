@@ -89,11 +89,11 @@ export function throughputLatency(axis: string, whole: Setting, medium: Medium):
       lineLayer(series, legend, { order: { field: "load", type: "quantitative" } }),
       boundsLayer(series, legend),
       boundsLayer(series, legend, { x: { field: "from", type: "quantitative" }, x2: { field: "to" } }),
-      markLayer(series, legend, hover(sweptPosition(key, "load"), value)),
+      markLayer(series, legend, hover(sweptPosition(key, setting, "load"), value)),
       ...limitedLayer(points, {}, medium),
     ],
   }));
-  const loads = `${number(Math.min(...steps))} to ${number(Math.max(...steps))} ${titleOf(key)}`;
+  const loads = `${number(Math.min(...steps))} to ${number(Math.max(...steps))} ${titleOf(key, setting.runs)}`;
   const notes = [...boundsNote(Math.max(...points.map(({ runs }) => runs))), ...shared];
   const title = `${pooled("Response latency", setting)} over throughput: ${loads}`;
   return { ...body, ...frame(title, setting, medium, { notes, parts }) };

@@ -1,4 +1,5 @@
 /** Chooses the scales and ticks of the figures' numeric axes. */
+import type { RunResult } from "../../bench/result/result.ts";
 import { isInPercent, titleOf } from "../series/sweep-points.ts";
 import { unitOf } from "../series/units.ts";
 
@@ -122,17 +123,17 @@ const keyTitles: Readonly<Record<string, string>> = {
   versions: "lifetime of old versions (ms)",
 };
 
-function keyTitle(key: string): string {
+function keyTitle(key: string, runs: readonly RunResult[]): string {
   const unit = isInPercent(key) ? "%" : unitOf(key);
-  return Object.hasOwn(keyTitles, key) ? keyTitles[key]! : titleOf(key) + (unit ? ` (${unit})` : "");
+  return Object.hasOwn(keyTitles, key) ? keyTitles[key]! : titleOf(key, runs) + (unit ? ` (${unit})` : "");
 }
 
 /** Returns the axis of the varied key, with a tick at each value if there are few. `xs` must be ascending. */
-export function numericAxis(key: string, xs: readonly number[]) {
+export function numericAxis(key: string, xs: readonly number[], runs: readonly RunResult[]) {
   const [low, high] = [xs[0]!, xs.at(-1)!];
   const [doubling, crowded] = [scaleOf(key, xs) === "logarithmic", scaleOf(key, xs) === "square-root"];
   const axis = {
-    title: keyTitle(key) + (doubling ? ", log scale" : crowded ? ", square-root scale" : ""),
+    title: keyTitle(key, runs) + (doubling ? ", log scale" : crowded ? ", square-root scale" : ""),
     labelExpr: labelled(isInPercent(key) ? ".6~%" : ",~r"),
     labelOverlap: "greedy" as const,
     labelSeparation: 4,

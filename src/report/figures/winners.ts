@@ -56,7 +56,10 @@ export function winners(measure: Measure, key: string, whole: Setting, medium: M
     width,
     height,
     data: { values: cells.filter(({ panel }) => panel === name) },
-    encoding: { x: axisOf("x", xKey, xs, cellWidth - 3), y: axisOf("y", yKey, ys.toReversed(), height) },
+    encoding: {
+      x: axisOf("x", xKey, xs, cellWidth - 3, setting),
+      y: axisOf("y", yKey, ys.toReversed(), height, setting),
+    },
     layer,
   }));
   const title = `${measure.better === "less" ? "Lowest" : "Highest"} ${measure.title.toLowerCase()}`;
@@ -116,13 +119,13 @@ const layer = [
 ];
 
 /** `room` is the width in px of a column, or the height of all rows. */
-function axisOf(field: "x" | "y", key: string, values: readonly (string | number)[], room: number) {
+function axisOf(field: "x" | "y", key: string, values: readonly (string | number)[], room: number, { runs }: Setting) {
   const labels = values.map((value) =>
     typeof value === "number" && value >= 1000 ? number(value) : valueText(key, value),
   );
   const isTurned = field === "x" && labels.some((label) => advance(label, smallestText) > room);
   const axis = {
-    title: field === "x" ? titleOf(key) : wrap(key === "rate" ? "offered ops/s" : titleOf(key), room),
+    title: field === "x" ? titleOf(key, runs) : wrap(key === "rate" ? "offered ops/s" : titleOf(key, runs), room),
     labelExpr: lookUp(values, labels),
     labelLimit: 130,
     labelAngle: isTurned ? -90 : 0,

@@ -1,11 +1,14 @@
 /** Collects the warnings and notes that accompany an answer, such as outages and noisy measurements. */
-import { type Caveat, isShapedBySplits, splitNote } from "../../bench/result/caveats.ts";
+import { type Caveat, isGeneratorLimited, isShapedBySplits, rulesOf, splitNote } from "../../bench/result/caveats.ts";
 import { sharedCoresNote, slowCoresNote } from "../../bench/result/cores.ts";
 import { fastPathNotes, isTooSmallForSlowPath } from "../../bench/result/fast-path.ts";
+import { withoutLoneNoise } from "../../bench/result/lone-noise.ts";
 import { type Outage, outageIn } from "../../bench/result/outage.ts";
+import { ruleNamed } from "../../bench/result/warnings.ts";
 import { mainCaveats, namedSeries } from "../series/notes.ts";
 import type { Setting } from "../series/setting.ts";
 import { duration } from "../text.ts";
+import { adviceOn } from "./advice.ts";
 import { affected, type Point, seriesAt, where, withPanels } from "./points.ts";
 import { hasStopped } from "./rank.ts";
 import type { Sentence } from "./sentences.ts";
@@ -45,12 +48,21 @@ export function doubtsAbout(setting: Setting, key: string | null, showsRate: boo
   const plan = key === "partitions" ? "partition-scaling" : "client-saturation";
   const caveats = mainCaveats(series).flatMap(({ kind, text }) => {
     // Accidents stand among the notices.
-    if (kind === "accident") return [];
-    return { kind, text: kind === "unbounded" ? `${text}; sweep --plan ${plan} has them` : text };
+    if (kind === "accident" || kind === "warning") return [];
+    const free = `simulated work takes no CPU time: ${text}. To see saturation, use sweep --plan ${plan}`;
+    return { kind, text: kind === "unbounded" ? free : text };
   });
+  const warnings = adviceOn(
+    series.map(({ name, runs: own }) => ({ name, runs: withoutLoneNoise(own) })),
+    (run) => [
+      ...(isGeneratorLimited(run) ? ["generator"] : []),
+      ...rulesOf(run).filter((rule) => ruleNamed(rule).effect !== "accident"),
+    ],
+  );
   const splits = isCapacity || runs.some(isShapedBySplits) ? splitNote(series) : [];
   const isBorrowed = runs.some(({ costs, limit }) => costs?.borrowed && (showsRate || limit?.by === "replica"));
-  const borrowed = "the CPU costs are those of another implementation; sweep --plan capacity compares ours live";
+  const borrowed =
+    "these CPU costs describe another implementation. To measure the implementations in paxbench, use sweep --plan capacity";
   const alwaysFast = fastPathNotes(series, (run) => isTooSmallForSlowPath(run) && !run.alwaysFast!.unless.options);
   const isCompared = key !== null || series.length > 1;
   const cores = isCompared
@@ -63,6 +75,7 @@ export function doubtsAbout(setting: Setting, key: string | null, showsRate: boo
       ...caveats,
       ...(isBorrowed ? [{ kind: "borrowedCosts", text: borrowed } as const] : []),
     ].map(({ kind, text }) => ({ kind, text: `${capitalized(text)}.` })),
+    ...warnings.map((text) => ({ kind: "warning", text }) as const),
     ...alwaysFast.map((text) => ({ kind: "fastPath", text: `${text}.` }) as const),
   ];
 }

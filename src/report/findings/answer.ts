@@ -7,7 +7,7 @@ import { briefPhrases } from "../series/phrases.ts";
 import type { Setting } from "../series/setting.ts";
 import { valueNamed } from "../series/spoken.ts";
 import { type AnswerTable, answerTable, curvesIn, mapTable } from "../tables/answer.ts";
-import { duration, number, plural } from "../text.ts";
+import { duration, number } from "../text.ts";
 import { type Alert, doubtsAbout, outages, survivors } from "./alerts.ts";
 import { type Capacities, capacityAnswer } from "./capacity.ts";
 import { type Metric, metricFor, metricIn, throughput } from "./metrics.ts";
@@ -51,14 +51,15 @@ export const sentencesIn = ({ parts }: Answer): Sentence[] => parts.flatMap(({ s
 
 /** `key` is null if nothing varies. */
 export function answerTo(asked: Asked, setting: Setting, key: string | null): Answer {
-  const all = pointsOf(setting, key);
+  const series = setting.series.map((one) => ({ ...one, label: one.spokenLabel }));
+  const all = pointsOf({ ...setting, series }, key);
   const metric = metricIn(setting.runs, asked.measure) ?? metricFor(setting.runs);
   const isReplaced = asked.measure !== undefined && !metricIn(setting.runs, asked.measure);
   const isSingle = key === null && setting.series.length === 1;
   // With one protocol, a reader compares its settings.
   const isAlone =
     key !== null && setting.series.length === 1 && all.some(({ panel, x }) => panel || typeof x === "string");
-  const points = isAlone ? bySetting(all) : withTolerances(all);
+  const points = isAlone ? bySetting(all) : all;
   const ranked = standings(metric.measure, points);
   const isUnranked = ranked.some(hasSingleLiveRuns) && ranked.every(({ doubt }) => doubt !== null);
   const isMap = !isUnranked && byPanel(points).length > maxPanels;
@@ -90,7 +91,7 @@ export function answerTo(asked: Asked, setting: Setting, key: string | null): An
     conditions: briefPhrases(setting.runs),
     metric,
     alerts: [
-      ...outages(withTolerances(all)),
+      ...outages(all),
       ...assumptionsOf(setting.runs).map((text) => ({ kind: "assumption", text }) as const),
       ...(capacity?.alerts ?? []),
       ...(isReplaced ? [{ kind: "measure", text: replaced } as const] : []),
@@ -142,16 +143,6 @@ function sidesOf(metric: Metric, axis: readonly Standing[], versus: readonly str
   const curves = curvesIn(metric, axis).filter(({ isBaseline }) => !isBaseline);
   return curves.length === 2 ? [curves[0]!.names, curves[1]!.names] : null;
 }
-
-/** An answer has no legend that would explain "f=1". */
-const withTolerances = (points: readonly Point[]): Point[] =>
-  points.map((point) => ({
-    ...point,
-    entries: point.entries.map(({ name, runs }) => {
-      const failures = runs[0]!.toleratedFailures ?? 0;
-      return { name: name.replace(`(f=${failures})`, `(tolerates ${plural(failures, "failure")})`), runs };
-    }),
-  }));
 
 /** Makes the first protocol's settings the series: the panels of a numeric key, or else the values of the key. */
 function bySetting(points: readonly Point[]): Point[] {

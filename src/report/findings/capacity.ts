@@ -2,6 +2,7 @@
 import { boundFor, type Capacity, compareCapacities } from "../../bench/result/capacity.ts";
 import { distinct } from "../list.ts";
 import { throughputMeasure } from "../series/measures.ts";
+import { tooClose } from "../series/names.ts";
 import type { Setting } from "../series/setting.ts";
 import type { AnswerTable } from "../tables/answer.ts";
 import { duration, number } from "../text.ts";
@@ -33,7 +34,7 @@ export function capacityAnswer(setting: Setting, boundMs: number) {
     const [short, without] = [namesOf(all.filter((one) => !one.reachedBound)), namesOf(lacking)];
     return [
       short && `${short} never reached ${bound}, and may serve more with more clients`,
-      without && `${without} had no valid run within ${bound} in some start, and so no capacity`,
+      without && `${without} had no valid run within ${bound} in some repeat, so the capacity is unknown`,
     ].flatMap((text) => (text ? { settings, text } : []));
   });
   const alerts = Array.from(
@@ -106,7 +107,7 @@ function compared(all: readonly Capacity[]): string {
         `${one.name} has ${estimateOf(one)} times${index === 0 ? ` the capacity of ${reference.name}` : ""}`,
     ),
     open[0] &&
-      `${namesOf(open)} cannot be told from ${reference.name}${isSingle ? ` (${doubtFor("singleRun", open[0].runs).verdict})` : ""}`,
+      `${namesOf(open)} ${open.length > 1 ? "are" : "is"} ${tooClose} against ${reference.name}${isSingle ? ` (${doubtFor("singleRun", open[0].runs).verdict})` : ""}`,
   ];
   const ratios = parts.filter(Boolean);
   const rest = [...unknown, ...(ratios.length === 0 ? [reference] : [])].sort((a, b) => b.opsPerSec - a.opsPerSec);

@@ -1,11 +1,12 @@
 /** Findings that a reader must know before trusting a comparison: its conditions, its limits and its warnings. */
-import { accidentOf, hadAccident } from "../../bench/result/accidents.ts";
+import { hadAccident } from "../../bench/result/accidents.ts";
 import { lockstepNote } from "../../bench/result/caveats.ts";
 import { type Limit, limitKinds, type RunResult } from "../../bench/result/result.ts";
 import { withoutRule } from "../../bench/result/warning-rules.ts";
 import { ruleNamed } from "../../bench/result/warnings.ts";
 import { distinct } from "../list.ts";
 import { sitesDiffer } from "../series/measures.ts";
+import { limitNames } from "../series/names.ts";
 import { namedSeries, unequalTerms } from "../series/notes.ts";
 import type { Setting } from "../series/setting.ts";
 import { isBaseline } from "../verdict.ts";
@@ -65,7 +66,7 @@ function tolerance(points: readonly Point[]): Finding[] {
 function silentSites(points: readonly Point[]): Finding[] {
   const found = affected(points, (run, at) => sitesDiffer(run) && run.completed > 0 && servedSites(run) < mostAt(at));
   if (found === null) return [];
-  const text = `In ${found.count}, a site got no replies. The mean of sites leaves it out.`;
+  const text = `In ${found.count}, a site got no replies. A latency that is averaged over sites leaves it out.`;
   return [{ text, exact: `${found.locations}.` }];
 }
 
@@ -80,22 +81,12 @@ function warnings(points: readonly Point[]): Finding[] {
     return {
       text: `Warning in ${count}${example}: ${brief}.`,
       exact: `${[locations + first!.detail.slice(brief.length), ...others.map(({ detail }) => detail)].join(". Also ")}.`,
-      isNotice: runs.every(({ run }) => accidentOf(run) === rule),
     };
   });
 }
 
 const servedSites = ({ sites }: RunResult): number => sites.filter(({ latencyMs }) => latencyMs.response.count).length;
 const mostAt = (point: Point): number => Math.max(...runsAt([point]).map(servedSites));
-
-const bottlenecks: Readonly<Record<Limit["by"], string>> = {
-  generator: "the load generator",
-  replica: "a replica's CPU",
-  disk: "the disk",
-  network: "the network",
-  latency: "none (nothing was saturated)",
-  unknown: "unknown",
-};
 
 /** Older results have no limit, but they warn about the generator. */
 function limitOf({ limit, warnings }: RunResult): Limit | null {
@@ -115,10 +106,10 @@ function limitFindings(points: readonly Point[]): Finding[] {
     : "";
   return [
     {
-      text: `Bottleneck: ${found.map(({ kind, count }) => `${bottlenecks[kind]} in ${count}`).join("; ")}.${unsaturated}`,
+      text: `${capitalized(found.map(({ kind, count }) => `${count}: ${limitNames[kind]}`).join("; "))}.${unsaturated}`,
       exact: found
         .filter(({ kind }) => kind !== "latency" || found.length > 1)
-        .map((one) => `${capitalized(bottlenecks[one.kind])}: ${one.locations}.${example(one)}`)
+        .map((one) => `${capitalized(limitNames[one.kind])}: ${one.locations}.${example(one)}`)
         .join(" "),
     },
   ];

@@ -5,6 +5,7 @@ import { negligible } from "../../bench/result/metric.ts";
 import type { PairedRun } from "../../bench/result/paired-ratio.ts";
 import { percent } from "../../bench/result/percent.ts";
 import { sitesDiffer, throughputMeasure } from "../series/measures.ts";
+import { averaged } from "../series/names.ts";
 import type { Setting } from "../series/setting.ts";
 import { spreadName } from "../series/spread.ts";
 import { pointsOf } from "./points.ts";
@@ -15,19 +16,21 @@ import { phrase, range } from "./words.ts";
 export function certainty(setting: Setting, key: string | null): string {
   const all = pointsOf(setting, key).flatMap(({ entries }) => contenders(throughputMeasure, entries));
   const counts = all.map(({ runs }) => runs.length);
-  if (counts.length === 0) return "Every run had an accident, so nothing is ranked.";
+  if (counts.length === 0) return "Every run was disturbed, so nothing is ranked.";
   const [least, most] = [Math.min(...counts), Math.max(...counts)];
   return phrase(
     most === 1
       ? `One run each, so there are no intervals; ${singleRule(setting, all)}.`
       : `Medians of ${range(counts)} runs [${spreadName(least)}]; ${repeatedRule(setting)}.`,
-    setting.runs.some(mayBeInLockstep) ? `In lockstep a lead needs ${percent(shownByOne)}, yet may be false.` : "",
+    setting.runs.some(mayBeInLockstep)
+      ? `Simulated clients without pauses send in waves, so a lead must be ${percent(shownByOne)}, and may still be due to those waves.`
+      : "",
     setting.runs.some(hadSlowCores) ? `With slowed replicas a lead needs ${percent(slowCoreError)}.` : "",
     least === 1 && setting.runs.some(({ sampling, pairing }) => sampling && !pairing)
       ? "A difference within the sampling error of the requests is not decided, and may need a longer --duration."
       : "",
     setting.runs.some(sitesDiffer)
-      ? "The mean of sites averages each site's own mean or percentile, so every site has the same weight. Pooled latency and total throughput favour the sites that send the most requests."
+      ? `A latency that is ${averaged(setting.runs)} gives each of them the same weight. A pooled latency is over all requests, so it favours the clients that send the most, as the total throughput does.`
       : "Latency percentiles are over all requests.",
   );
 }
@@ -44,7 +47,7 @@ function singleRule({ runs }: Setting, all: readonly Contender[]): string {
 function repeatedRule({ runs }: Setting): string {
   const unpaired = `a lead must exceed ${percent(notable)} of the larger value, and what chance explains`;
   if (runs.every(({ pairing }) => !pairing)) return unpaired;
-  const paired = `ranks and margins come from the ratios of paired starts, and two protocols tie if the 95 % interval of their ratio contains 1 or lies within ${percent(negligible)} of it`;
+  const paired = `ranks and margins come from the ratios of paired repeats, and two protocols tie if the 95 % interval of their ratio contains 1 or lies within ${percent(negligible)} of it`;
   const isWhole =
     runs.every(({ pairing }) => pairing?.ratios) && new Set(runs.map(({ folder }: PairedRun) => folder)).size === 1;
   return isWhole ? paired : `${paired}. Without such a ratio, ${unpaired}`;

@@ -6,7 +6,7 @@ import { spread, type Spread } from "../series/spread.ts";
 import { valuesNamed, valueWord } from "../series/spoken.ts";
 import { isInPercent, scaled, withUnit } from "../series/sweep-points.ts";
 import { meanLatencies, type Metric, percentiles } from "./metrics.ts";
-import { type Point, withPanels } from "./points.ts";
+import { type Point, runsAt, withPanels } from "./points.ts";
 import { type Contender, contenders, isAhead, medians, standings } from "./rank.ts";
 import { list, lookEqual, phrase } from "./words.ts";
 
@@ -113,7 +113,7 @@ function grouped({ noun }: Metric, all: readonly Crossing[], points: readonly Po
     const ends = [from, to].map((x) => valueWord(key!, x));
     const near = nearOf(key!, own);
     const head = `${list(losers)} ${losers.length === 1 ? "falls" : "fall"} behind ${list(winners)}`;
-    const between = phrase("between", valuesNamed(key!, ends.join(" and ")), withPanels(points));
+    const between = phrase("between", valuesNamed(key!, ends.join(" and "), runsAt(points)), withPanels(points));
     return `In ${noun}, ${head} ${between}${near && `, ${near} in these runs`}.`;
   });
 }

@@ -1,5 +1,6 @@
 /** The marks before the cells of a ranked table. Each has the same meaning in all tables. */
 import { distinct } from "../list.ts";
+import { tooClose } from "../series/names.ts";
 import { runsAt } from "./points.ts";
 import { type Standing, whyUndecided } from "./rank.ts";
 import { doubtFor, doubtText } from "./reasons.ts";
@@ -21,8 +22,11 @@ export function keyOfMarks(columns: readonly Standing[], said?: Standing): strin
   const runs = runsAt(columns.map(({ point }) => point));
   const known = said ? [said.doubt?.reason, ...reasonsIn(said).slice(0, 1)] : [];
   const reasons = distinct(columns.flatMap(reasonsIn));
-  const why = reasons.filter((one) => !known.includes(one)).map((one) => doubtText(doubtFor(one, runs)));
-  const undecided = `${marks.undecided} the runs could not decide between this and the best`;
+  const why = reasons
+    .filter((one) => !known.includes(one))
+    .map((one) => doubtFor(one, runs))
+    .map((doubt) => (doubt.reason === "noise" ? doubt.remedy : doubtText(doubt)));
+  const undecided = `${marks.undecided} ${tooClose} against the best`;
   const flaws = distinct(columns.flatMap(({ flawed }) => flawed.map(({ flaw }) => flaw!)));
   const doubts = columns.flatMap(({ doubt }) => (doubt && !known.includes(doubt.reason) ? doubtText(doubt) : []));
   return [

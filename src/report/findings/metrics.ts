@@ -21,11 +21,14 @@ import {
   stallMeasure,
   throughputMeasure,
 } from "../series/measures.ts";
+import { averaged } from "../series/names.ts";
 
 export interface Metric {
   readonly measure: Measure;
-  /** For example, "median latency (mean of sites)". */
+  /** For example, "median latency (averaged over sites)". */
   readonly noun: string;
+  /** The noun in CSV, if that is another. */
+  readonly storedNoun?: string;
   /** For example, "lowest". */
   readonly best: string;
 }
@@ -48,7 +51,10 @@ function latency(noun: string, ofSites: Measure, pooled: Measure): Metric[] {
     ...measure,
     of: (run) => (sitesDiffer(run) === differ ? measure.of(run) : null),
   });
-  return [lowest(onlyIf(true, ofSites), `${noun} (mean of sites)`), lowest(onlyIf(false, pooled), noun)];
+  return [
+    { ...lowest(onlyIf(true, ofSites), `${noun} (${averaged([])})`), storedNoun: `${noun} (mean of sites)` },
+    lowest(onlyIf(false, pooled), noun),
+  ];
 }
 
 const medianLatencies = latency("median latency", siteP50Measure, p50Measure);
@@ -74,9 +80,9 @@ const namedMeasures = (runs: readonly RunResult[]): Readonly<Record<string, read
     "response.mean": [meanMeasure, `${pooled}mean latency`],
     "response.p50": [p50Measure, `${pooled}median latency`],
     "response.p99": [p99Measure, `${pooled}p99 latency`],
-    "siteMean.mean": [meanMeasureOf(runs), differ ? "mean latency of the sites" : "mean latency"],
-    "siteMean.p50": differ ? [siteP50Measure, "median latency (mean of sites)"] : [p50Measure, "median latency"],
-    "siteMean.p99": differ ? [siteP99Measure, "p99 latency (mean of sites)"] : [p99Measure, "p99 latency"],
+    "siteMean.mean": [meanMeasureOf(runs), differ ? `mean latency (${averaged(runs)})` : "mean latency"],
+    "siteMean.p50": differ ? [siteP50Measure, `median latency (${averaged(runs)})`] : [p50Measure, "median latency"],
+    "siteMean.p99": differ ? [siteP99Measure, `p99 latency (${averaged(runs)})`] : [p99Measure, "p99 latency"],
   };
 };
 

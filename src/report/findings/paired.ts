@@ -80,13 +80,17 @@ export function verdictText(measure: PairedMeasure, relative: Relative): string 
   return isOffered(measure, runs) ? doubtFor("offered", runs).verdict : verdicts[lead.kind];
 }
 
+/** Returns the verdict as CSV and the tables of a pipe have it. */
+export const storedVerdictText = (measure: PairedMeasure, relative: Relative): string =>
+  leadOver(measure, relative)?.reason === "noise" ? "no difference shown" : verdictText(measure, relative);
+
 /** Returns, for example, "0.912 [0.884, 0.941]". */
 export function ratioText(of: Ratio | null): string {
   return of === null ? "–" : `${of.ratio.toFixed(3)} [${of.low.toFixed(3)}, ${of.high.toFixed(3)}]`;
 }
 
 export const whyNoRatio =
-  "a ratio needs two starts, and a start does not count if either protocol failed a check, had an accident or answered nothing";
+  "a ratio needs two repeats, and a repeat does not count if either protocol failed a check, was disturbed or answered nothing";
 
 /** A load that a search tried only once lacks nothing. */
 export function missingRatios(points: readonly Point[]): Finding[] {

@@ -38,7 +38,7 @@ export function pointsOf(setting: Setting, key: string | null): Point[] {
     byPanel: Map.groupBy(runs, (run) => panelName(panelOf(run, key, setting))),
   }));
   const panels = setting.series.flatMap(({ runs }) => runs.map((run) => panelOf(run, key, setting)));
-  const words = new Map(panels.map((panel) => [panelName(panel), settingsNamed(panel)]));
+  const words = new Map(panels.map((panel) => [panelName(panel), settingsNamed(panel, setting.runs)]));
   return panelsIn(setting, key).flatMap((panel) =>
     valuesIn(setting.runs, key).flatMap((x) => {
       const entries = placed.flatMap(({ name, byPanel }) => {
@@ -87,22 +87,27 @@ export const panelFor = ({ panel, key, x }: Point): string =>
 export const shownValue = ({ key, x }: Point): string => valueWord(key!, x);
 
 /** Returns, for example, "with 5 or 20 clients per site", or "" if the sweep has one panel. */
-export function withPanels(points: readonly Point[]): string {
+export function withPanels(points: readonly Point[], word = "with"): string {
   const names = distinct(points.map(({ settings }) => settings)).filter(Boolean);
-  return names.length === 0 ? "" : `with ${list(names, "or")}`;
+  return names.length === 0 ? "" : `${word} ${list(names, "or")}`;
 }
 
-function placed(key: string, values: string): string {
-  const preposition = key === "scenario" ? "in" : isInPercent(key) || key === "rate" ? "at" : "with";
-  return `${preposition} ${valuesNamed(key, values)}`;
+function prepositionOf(key: string): string {
+  if (key === "scenario") return "in";
+  return isInPercent(key) || key === "rate" ? "at" : "with";
+}
+
+function placed(axis: readonly Point[], values: string): string {
+  const key = axis[0]!.key!;
+  return `${prepositionOf(key)} ${valuesNamed(key, values, runsAt(axis))}`;
 }
 
 const inPanels = (place: string, points: readonly Point[]): string =>
-  phrase(place, place.startsWith("with") ? withPanels(points).replace("with", "and") : withPanels(points));
+  phrase(place, withPanels(points, place !== "" && prepositionOf(points[0]!.key!) === "with" ? "and" : "with"));
 
 /** Returns, for example, "at 10 % conflicts with 5 replicas", or "" without a sweep. */
 export function at(point: Point): string {
-  return point.key === null ? "" : inPanels(placed(point.key, shownValue(point)), [point]);
+  return point.key === null ? "" : inPanels(placed([point], shownValue(point)), [point]);
 }
 
 /** Returns, for example, "With 5 replicas: TEXT." */
@@ -111,8 +116,7 @@ export function located(point: Point, text: string): string {
 }
 
 /** Names some points of one axis, as in "at 0 to 10 and 100 % conflicts". */
-export const atValues = (some: readonly Point[], axis: readonly Point[]): string =>
-  placed(axis[0]!.key!, spans(some, axis));
+export const atValues = (some: readonly Point[], axis: readonly Point[]): string => placed(axis, spans(some, axis));
 
 /** A longer text names so many points that nobody would read it. */
 const longestPlace = 90;
@@ -120,7 +124,8 @@ const longestPlace = 90;
 /** Names exactly the points `some` among `all`, or counts them if that would be too long. */
 export function where(some: readonly Point[], all: readonly Point[]): string {
   if (all[0]!.key === null) return "";
-  if (some.length === all.length) return all.length === 1 ? at(all[0]!) : "at every point";
+  if (some.length === all.length)
+    return all.length === 1 ? at(all[0]!) : `in every ${all[0]!.key === "scenario" ? "scenario" : "case"}`;
   const panels = byPanel(all);
   const locations = panels.flatMap((points) => {
     const own = points.filter((point) => some.includes(point));
@@ -137,7 +142,7 @@ export function where(some: readonly Point[], all: readonly Point[]): string {
           ),
     )
     .join(", and ");
-  return text.length <= longestPlace ? text : `at ${some.length} of ${all.length} points`;
+  return text.length <= longestPlace ? text : `in ${some.length} of ${all.length} cases`;
 }
 
 /** Lists values as in "0 to 0.1, 0.5 and 1". Three or more consecutive numbers form a range. */

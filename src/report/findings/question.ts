@@ -17,16 +17,17 @@ export function titleFor(metric: Metric, points: readonly Point[]): string {
   const [names, key] = [seriesAt(points).map(([name]) => name), points[0]!.key];
   const what = nounOf(metric);
   const whose = names.length > mostNamed ? `${names.length} protocols` : list(names);
-  return `${capitalized(what)} of ${whose}${key === null ? "" : `, by ${titleOf(key)}`}`;
+  return `${capitalized(what)} of ${whose}${key === null ? "" : `, by ${titleOf(key, runsAt(points))}`}`;
 }
 
 /** Returns the question of an experiment without a plan. A single run has only a title. */
 export function questionFor(metric: Metric, points: readonly Point[]): string {
   const [names, key] = [seriesAt(points).map(([name]) => name), points[0]?.key ?? null];
   const what = nounOf(metric);
-  if (names.length > 1) return `Who has the ${metric.best} ${what}${key === null ? "" : `, by ${titleOf(key)}`}?`;
-  if (key !== null) return `How does the ${what} of ${names[0]} depend on the ${titleOf(key)}?`;
+  if (names.length > 1)
+    return `Who has the ${metric.best} ${what}${key === null ? "" : `, by ${titleOf(key, runsAt(points))}`}?`;
+  if (key !== null) return `How does the ${what} of ${names[0]} depend on the ${titleOf(key, runsAt(points))}?`;
   const [{ conflictRate, workload }] = runsAt(points) as [RunResult];
   const rate = conflictRate?.nominal;
-  return `${names[0]} ${typeof rate === "number" ? `at ${valueNamed("conflict", rate)}` : `on ${workload.name}`}`;
+  return `${names[0]} ${typeof rate === "number" ? `at ${valueNamed("conflict", rate)}` : `under the workload ${workload.name}`}`;
 }

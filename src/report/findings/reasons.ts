@@ -2,6 +2,7 @@
 import { errorOfCosts, farMs, type Reason, slowCoreError } from "../../bench/result/lead.ts";
 import { percent } from "../../bench/result/percent.ts";
 import type { RunResult } from "../../bench/result/result.ts";
+import { tooClose } from "../series/names.ts";
 
 export interface Doubt {
   readonly reason: Reason | "missing" | "fewRequests";
@@ -31,15 +32,21 @@ export function doubtFor(reason: Doubt["reason"], runs: readonly RunResult[]): D
   const texts: Record<Doubt["reason"], [string, string]> = {
     accident: ["not ranked, as every run of one side had an accident", "remove its cause and run again"],
     costs: [
-      `their order is within the ${percent(errorOfCosts(runs))} error of the costs`,
+      `the difference is within the ${percent(errorOfCosts(runs))} error of the CPU cost model`,
       "run with --replica-cpu auto",
     ],
     failedCheck: ["not ranked, as a check failed", "an incorrect protocol may well be faster"],
     fewRequests: ["not ranked, as there are too few requests for this percentile", "run with a longer --duration"],
-    outage: ["not ranked, as a mean over an election depends on the run's length", "compare the longest waits"],
-    lockstep: ["clients in lockstep can cause a difference of this size", "run with --set think=1ms or --rate"],
+    outage: [
+      "not ranked, as a mean that includes an election depends on the length of the run",
+      "compare the longest waits",
+    ],
+    lockstep: [
+      "simulated clients without pauses send in waves, which can cause a difference of this size",
+      "to avoid that, run with --set think=1ms or --rate",
+    ],
     missing: ["not ranked, as runs are missing", "run all protocols at this point"],
-    noise: ["no difference shown", "a higher --repeat or a longer --duration may show one"],
+    noise: [tooClose, "a higher --repeat or a longer --duration may decide it"],
     offered: ["the offered rate", "saturate finds the highest throughput"],
     sameMoment: [
       "not ranked, as the fault came at the same moment in every run",

@@ -1,10 +1,11 @@
 /** Puts a standing or the order of a pair into words, and decides nothing. */
 import { isStall } from "../../bench/result/metric.ts";
+import { tooClose } from "../series/names.ts";
 import { valuesNamed } from "../series/spoken.ts";
 import type { Finding } from "./finding.ts";
 import type { Metric } from "./metrics.ts";
 import type { Order, PairOrder } from "./pair.ts";
-import { at, atValues, located, type Point, shownValue, withPanels } from "./points.ts";
+import { at, atValues, located, type Point, runsAt, shownValue, withPanels } from "./points.ts";
 import { atLeast, type Contender, exactly, leadIn, type Standing, valueText, whyUndecided } from "./rank.ts";
 import { doubtFor, doubtText } from "./reasons.ts";
 import { capitalized, list, phrase, range } from "./words.ts";
@@ -55,7 +56,7 @@ function claimAt({ measure, noun, best: superlative }: Metric, standing: Standin
   if (equals.length === 1 && behind.length === 0)
     return `${namesOf(best)} have the same ${statistic}, ${withUnit(best[0]!)}`;
   const values = list(equals.map(([value, own]) => `${namesOf(own)} (${own[1] ? "each " : ""}${value})`));
-  return `${values} ${behind.length > 0 ? `have ${top}, and are too close to tell apart` : `are too close to tell apart in ${statistic}`}`;
+  return `${values} ${behind.length > 0 ? `have ${top}, and are level with each other` : `are level in ${statistic}`}`;
 }
 
 function marginText(ratio: number, next: readonly Contender[]): string {
@@ -69,16 +70,13 @@ function marginText(ratio: number, next: readonly Contender[]): string {
 
 /** Says where along the axis the first side of a pair is ahead of the second, and where it is not. */
 export function aboutPair(pair: PairOrder): Sentence[] {
-  const { sides, orders, isOpen } = pair;
+  const { sides, orders } = pair;
   const axis = orders.map(({ point }) => point);
   if (axis.length < 2 || orders.every(({ order }) => order === "unranked")) return [];
   const rival = list(sides[1]);
   const parts = [...Map.groupBy(orders, ({ order }) => order)].map(([order, own], index) => {
     const points = own.map(({ point }) => point);
-    return phrase(
-      wordsFor(order === "close" && isOpen ? "open" : order, index === 0 ? rival : null),
-      stretchOf(points, axis),
-    );
+    return phrase(wordsFor(order, index === 0 ? rival : null), stretchOf(points, axis));
   });
   const clauses = parts.map((part, index) => (index > 0 && index === parts.length - 1 ? `and ${part}` : part));
   const claim = `${list(sides[0])} ${sides[0].length > 1 ? "are" : "is"} ${clauses.join(", ")}`;
@@ -86,12 +84,11 @@ export function aboutPair(pair: PairOrder): Sentence[] {
 }
 
 /** Only the first clause of a sentence names the `rival`. */
-const wordsFor = (order: Order | "open", rival: string | null): string =>
+const wordsFor = (order: Order, rival: string | null): string =>
   ({
     ahead: rival ? `ahead of ${rival}` : "ahead",
     behind: rival ? `behind ${rival}` : "behind",
-    close: rival ? `too close to ${rival} to tell` : "too close to tell",
-    open: rival ? `not shown to differ from ${rival}` : "not shown to differ",
+    close: rival ? `${tooClose} against ${rival}` : tooClose,
     unranked: rival ? `not ranked against ${rival}` : "not ranked",
   })[order];
 
@@ -100,8 +97,8 @@ function stretchOf(some: readonly Point[], axis: readonly Point[]): string {
   const [first, last] = [some[0]!, some.at(-1)!];
   const [from, to] = [axis.indexOf(first), axis.indexOf(last)];
   if (typeof first.x === "number" && some.length > 1 && some.length < axis.length && to - from + 1 === some.length) {
-    if (from === 0) return `up to ${valuesNamed(first.key!, shownValue(last))}`;
-    if (to === axis.length - 1) return `from ${valuesNamed(first.key!, shownValue(first))} on`;
+    if (from === 0) return `up to ${valuesNamed(first.key!, shownValue(last), runsAt(axis))}`;
+    if (to === axis.length - 1) return `from ${valuesNamed(first.key!, shownValue(first), runsAt(axis))} on`;
   }
   return atValues(some, axis);
 }

@@ -1,5 +1,6 @@
 /** Writes a cell of the map of winners, for the table and for the figure. */
 import { isGeneratorLimited } from "../../bench/result/caveats.ts";
+import { tooClose } from "../series/names.ts";
 import { leadIn, type Standing } from "./rank.ts";
 import { list, range } from "./words.ts";
 
@@ -28,7 +29,7 @@ const signs = [
 export function winnersOf(standing: Standing): Winners {
   const { best, behind, doubt } = standing;
   const ratio = leadIn(standing)?.ratio;
-  const names = best.length > 1 && behind.length === 0 ? "too close to tell" : list(best.map(({ name }) => name));
+  const names = best.length > 1 && behind.length === 0 ? tooClose : list(best.map(({ name }) => name));
   return {
     who: doubt === null ? names || "none" : "",
     lead: ratio === undefined || ratio === Infinity ? "" : leadText(ratio),
@@ -43,7 +44,7 @@ const leadText = (ratio: number): string =>
 export const keyOfMap = (all: readonly Standing[]): string[] => [
   ...(all.some(leadIn) ? ["Numbers give the difference from the next best."] : []),
   ...(all.some(({ best, behind }) => best.length > 1 && behind.length > 0)
-    ? ["Protocols in one cell are too close to tell apart."]
+    ? [`Between the protocols in one cell, it is ${tooClose}.`]
     : []),
   ...signs.flatMap(({ sign, meaning, applies }) => (all.some(applies) ? `${sign} ${meaning}` : [])),
 ];

@@ -24,7 +24,7 @@ import { kindTable, leaderTable, partitionTable, transactionTable } from "../tab
 import { catchUpSteps, changeSteps, faultSteps, maintenanceSteps, moveSteps, stepTable } from "../tables/steps.ts";
 import { conditionTable, faultTable, runTable, verdictTable } from "../tables/tables.ts";
 import { number, plural } from "../text.ts";
-import { checksThat, checkTitle } from "../verdict.ts";
+import { checksThat, failedTitle } from "../verdict.ts";
 
 const script = readFileSync(new URL("script.js", import.meta.url), "utf8");
 
@@ -251,7 +251,7 @@ function violations(runs: readonly RunResult[], timelines: Timelines): Html[] {
     return [
       html`<h3>Failed checks: ${name(run)}, seed ${run.seed}</h3>
 ${timeline === undefined ? "" : html`<p><a href="${encodeURIComponent(timeline)}">Why its history is not linearizable: a timeline</a></p>`}
-<ul>${run.violations.slice(0, violationsShown).map(({ check, detail }) => html`<li><b>${checkTitle(check)}</b>: ${detail}</li>`)}
+<ul>${run.violations.slice(0, violationsShown).map(({ check, detail }) => html`<li><b>${failedTitle(check)}</b>: ${detail}</li>`)}
 ${more > 0 ? html`<li>and ${more} more</li>` : ""}</ul>
 `,
     ];

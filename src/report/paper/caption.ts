@@ -8,7 +8,7 @@ import { mainPhrases } from "../series/phrases.ts";
 import type { Setting } from "../series/setting.ts";
 import { conditionsOf, doubtsIn } from "../series/subtitle.ts";
 import { toleranceKey, toleranceOf } from "../series/tolerance.ts";
-import { checksThat, checkTitle } from "../verdict.ts";
+import { checksThat, failedTitle } from "../verdict.ts";
 import { inLatex } from "./latex.ts";
 
 /** The conditions in a caption should have at most this many characters. */
@@ -52,7 +52,7 @@ export function origin(runs: readonly RunResult[]): string[] {
 }
 
 export function failures(name: string, runs: readonly RunResult[]): string[] {
-  const failed = checksThat("failed", runs).map(checkTitle);
+  const failed = checksThat("failed", runs).map(failedTitle);
   return failed.length === 0 ? [] : [`Warning: ${name} failed checks: ${failed.join(", ")}.`];
 }
 

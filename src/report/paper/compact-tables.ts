@@ -40,7 +40,7 @@ const headingOf = ({ name, axis, unit, pooled: isPooled }: Measure): string =>
 function sweptTables(measure: Measure, key: string, setting: Setting): Table[] {
   const points = sweepPoints({ of: (run) => measure.of(withAnswersOnly(run)) }, key, setting);
   const [xs, series] = [valuesOf(points), seriesOf(points, setting)];
-  const title = `${measure.title} in ${measure.unit}, by ${titleOf(key)}`;
+  const title = `${measure.title} in ${measure.unit}, by ${titleOf(key, setting.runs)}`;
   const repeats = points.some(({ runs }) => runs > 1) ? ": medians of the runs" : "";
   const rowsOf = (panel: string) => [
     ...(panel === "" ? [] : [[`${panel}:`, ...xs.map(() => "")].map(plainCell)]),
@@ -53,8 +53,8 @@ function sweptTables(measure: Measure, key: string, setting: Setting): Table[] {
   const together = Math.max(1, Math.floor(mostRows / (series.length + 1)));
   return [...Map.groupBy(panelsOf(points), (_, index) => Math.floor(index / together)).values()].map((panels) => ({
     name: measure.name + endingOf({ key }) + suffix(setting),
-    title: (measure.pooled ? pooled(title, setting) : title) + repeats,
-    columns: [titleOf(key), ...xs.map((x) => valueText(key, x))].map(plainColumn),
+    title: pooled(title, setting, measure) + repeats,
+    columns: [titleOf(key, setting.runs), ...xs.map((x) => valueText(key, x))].map(plainColumn),
     rows: panels.flatMap(rowsOf),
   }));
 }

@@ -25,10 +25,13 @@ const titlesOf = (runs: readonly RunResult[]): string => list(distinct(runs.map(
  * The defaults in which built-in protocols differ concern elections, so they are left out if nothing disturbed a leader.
  * Older results do not say which options were set.
  */
-const mayMatter = (name: string, { faults, leaderChanges, plugin, nonDefault, options }: RunResult): boolean =>
+const mayMatter = (
+  name: string,
+  { faults, leaderChanges, plugin, nonDefault, automaticOptions, options }: RunResult,
+): boolean =>
   Boolean(faults || leaderChanges || (plugin && Object.hasOwn(options, name))) ||
   nonDefault === undefined ||
-  Object.keys(nonDefault).some((key) => key.split(".").at(-1) === name);
+  Object.keys(nonDefault).some((key) => key.split(".").at(-1) === name && !automaticOptions?.includes(key));
 
 function unequalOptions(runs: readonly RunResult[]): string[] {
   const all = unlikeOptionsIn(runs).flatMap(({ name, settings }) =>

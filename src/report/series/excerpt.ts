@@ -3,7 +3,8 @@ import type { RunResult } from "../../bench/result/result.ts";
 import { distinct } from "../list.ts";
 import { varying } from "./comparable.ts";
 import type { Series, Setting } from "./setting.ts";
-import { panelName, valuesIn } from "./sweep-points.ts";
+import { valueNamed } from "./spoken.ts";
+import { valuesIn } from "./sweep-points.ts";
 
 /** Returns the keys that vary in a sweep's setting, in the order in which they were given. */
 export function keysIn({ runs }: Pick<Setting, "runs">, ...except: readonly string[]): string[] {
@@ -23,7 +24,7 @@ function withFewer(setting: Setting, key: string, count: number): Setting {
   if (all.length <= count) return setting;
   const step = (all.length - 1) / Math.max(1, count - 1);
   const kept = Array.from({ length: count }, (_, index) => all[Math.round(index * step)]!);
-  const note = count === 1 ? `only ${panelName({ [key]: kept[0]! })}` : "selected values";
+  const note = count === 1 ? `only ${valueNamed(key, kept[0]!, setting.runs)}` : "selected values";
   return {
     ...withRuns(setting, ({ varied }) => kept.includes(varied![key]!)),
     excerpts: distinct([...(setting.excerpts ?? []), note]),

@@ -15,6 +15,8 @@ import { detectionNote } from "../../bench/result/failure-detection.ts";
 import { withoutLoneNoise } from "../../bench/result/lone-noise.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import { traitorNotes } from "../../bench/result/traitors.ts";
+import { without } from "./families.ts";
+import { statedReadsOf } from "./phrases.ts";
 import { namer, type Setting } from "./setting.ts";
 import { toleranceKey } from "./tolerance.ts";
 import { withUnits } from "./units.ts";
@@ -45,9 +47,18 @@ export function termNotes(series: readonly NamedRuns[]): string[] {
 }
 
 export const unequalTerms = (series: readonly NamedRuns[]): string[] =>
-  [traitorNotes, optionsNote, detectionNote, generatorsNote, messageNotes].flatMap((notesOf) =>
-    notesOf(withUnits(series)),
-  );
+  [traitorNotes, changedOptions, detectionNote, generatorsNote, messageNotes].flatMap((notesOf) => notesOf(series));
+
+/** Lists the options that a user or a plan has set, without those that the conditions state. */
+export function changedOptions(series: readonly NamedRuns[], withAutomatic = false): string[] {
+  const trimmed = (run: RunResult): RunResult => {
+    const { nonDefault = {}, automaticOptions = [], conflictRate } = run;
+    const stated = { conflict: conflictRate?.nominal, reads: statedReadsOf(run) };
+    const known = Object.entries(stated).flatMap(([key, value]) => (nonDefault[key] === value ? key : []));
+    return { ...run, nonDefault: without(nonDefault, [...known, ...(withAutomatic ? [] : automaticOptions)]) };
+  };
+  return optionsNote(withUnits(series.map(({ name, runs }) => ({ name, runs: runs.map(trimmed) }))));
+}
 
 /** Returns the ways in which the series' messages take unequal routes or have unequal costs. */
 export function messageNotes(series: readonly NamedRuns[]): string[] {

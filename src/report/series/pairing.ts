@@ -28,7 +28,7 @@ export function pairingNote(runs: readonly MarkedRun[]): string[] {
   const folders = new Set(paired.map(({ folder }) => folder));
   const scope = folders.size > 1 ? " within each result" : "";
   if (!(folders.has(undefined) ? isSplit(runs) : paired.some((run) => run.isSplit)))
-    return [`${title}: the clusters took turns${scope}`];
+    return [`${title}: the protocols took short turns on the machine${scope}, so its noise hit them alike`];
   const most = Math.max(...paired.map(({ pairing }) => pairing!.clusters));
   return [
     `${title}${scope}: a repeat ran in several groups of at most ${most} clusters, so ratios are paired, but absolute values are not`,

@@ -1,6 +1,7 @@
 /** Puts the conditions of runs into words. If runs differ in one, as in a sweep, it gives the range or all values. */
+import { lan } from "../../bench/plan/flags.ts";
 import { ageOf, ageText } from "../../bench/result/topology-age.ts";
-import { type ConditionName, conditionNames, reportOrder, commonWarmupMs } from "../../bench/result/conditions.ts";
+import { type ConditionName, reportOrder, commonWarmupMs } from "../../bench/result/conditions.ts";
 import { measuredConflictOf } from "../../bench/result/metric.ts";
 import { hadSlowCores } from "../../bench/result/lead.ts";
 import { leaderTitle } from "../../bench/result/leaders.ts";
@@ -8,78 +9,54 @@ import { partitionTerms } from "../../bench/result/partitions.ts";
 import { percent } from "../../bench/result/percent.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import { distinct } from "../list.ts";
-import { figure } from "../terminal/table.ts";
-import { duration, number, plural } from "../text.ts";
+import { duration, number } from "../text.ts";
+import { evenRttIn, hasSites, placeIn, transportNames } from "./names.ts";
 import { costs } from "./simulated.ts";
-import { terms } from "./terms.ts";
+import { terms, unusualTerms } from "./terms.ts";
 import { unlikeOptions } from "./unlike-options.ts";
 
 type Runs = readonly RunResult[];
 
 interface Wording {
-  /** The terminal's first line uses this short form. Sites, costs and terms have lines of their own below it. */
-  readonly header?: (runs: Runs) => string[];
-  /** The page and the descriptions of figures use the full form. */
-  readonly caption?: (runs: Runs) => string[];
-  /** Returns the short text for an answer. If it is missing, `caption` is used. */
+  /** The words in the terminal, and at the top of an answer. */
   readonly brief?: (runs: Runs) => string[];
   /** A figure's line of conditions and its caption in a paper use this instead of `brief`. */
   readonly inFigure?: (runs: Runs) => string[];
+  /** The page and the descriptions of figures add these details. */
+  readonly details?: (runs: Runs) => string[];
 }
 
-const usualTerms = ["read by log", "durability none"];
-
 const wordings: Readonly<Record<ConditionName, Wording>> = {
-  network: {
-    header: (runs) => network(runs, "sim"),
-    brief: (runs) => network(runs, "simulated"),
-    inFigure: (runs) => [either(runs, (run) => hostOf(run) + (run.topology === null ? "" : ` on ${withYear(run)}`))],
-    caption: (runs) => [
-      `${either(runs, (run) => run.transport)} transport`,
-      either(runs, (run) => (run.topology === null ? "no topology" : `topology ${datedTopology(run)}`)),
-    ],
-  },
+  network: { brief: (runs) => network(runs, datedTopology), inFigure: (runs) => network(runs, withYear) },
   sites: {
-    caption: (runs) =>
-      distinct(runs.flatMap(({ replicaSites }) => (replicaSites ? [`sites ${replicaSites.join(", ")}`] : []))),
+    brief: (runs) =>
+      distinct(runs.flatMap(({ replicaSites }) => (replicaSites ? [`replicas at ${replicaSites.join(", ")}`] : []))),
   },
-  replicas: {
-    header: (runs) => [counted(runs, "replicas", "replica")],
-    caption: (runs) => [[countSpan(runs, "replicas", "replica"), ...leader(runs)].join(", ")],
-  },
-  partitions: { header: partitionTerms, caption: partitionTerms },
-  leader: { header: leader },
+  replicas: { brief: (runs) => [[counted(runs, "replicas", "replica"), ...leader(runs)].join(", ")] },
+  partitions: { brief: partitionTerms },
+  leader: {}, // It is named with the replicas.
   load: {
-    header: (runs) => {
-      const { rates, arrivals } = openLoops(runs);
-      const offered = rates.length === 0 ? "" : `${range(rates, figure)} ops/s, ${arrivals} arrivals, `;
-      return [`${offered}${counted(runs, "clientsPerSite", "client")} per site`, ...generators(runs)];
-    },
-    caption: (runs) => {
-      const { rates, arrivals } = openLoops(runs);
-      const loops = [
-        ...(rates.length < runs.length ? ["closed loop"] : []),
-        ...(rates.length > 0 ? [`open loop of ${span(rates)} ops/s (${arrivals} arrivals)`] : []),
-      ];
-      return [`${countSpan(runs, "clientsPerSite", "client")} per site`, loops.join(" or "), ...generators(runs)];
-    },
     brief: (runs) => {
-      const { rates } = openLoops(runs);
+      const [closed, { rates }] = [runs.filter(({ openLoop }) => !openLoop), openLoops(runs)];
       return [
-        ...(rates.length < runs.length ? [`closed loop, ${countSpan(runs, "clientsPerSite", "client")} per site`] : []),
+        ...(closed.length > 0 ? [`closed loop, ${clients(closed)}`] : []),
         ...(rates.length > 0 ? [`open loop, ${range(rates, number)} ops/s`] : []),
         ...generators(runs),
       ];
     },
+    details: arrivalsOf,
   },
   workload: {
-    header: shortWorkloads,
-    brief: spokenWorkloads,
-    caption: (runs) => [workload(runs), ...measuredConflict(runs)],
+    brief: (runs) => [spokenWorkload(runs), ...shareOfReads(runs)],
+    inFigure: (runs) => [
+      spokenWorkload(runs),
+      ...(runs.some((run) => run.workload["reads"]) ? shareOfReads(runs) : []),
+    ],
+    details: (runs) => [...workloadOptions(runs), ...measuredConflict(runs)],
   },
-  options: { caption: unequalOptions, brief: () => [] },
+  options: { details: unequalOptions },
   costs: {
-    caption: costs,
+    brief: costs,
     inFigure: (runs) =>
       distinct(
         runs.flatMap(({ costs: used }) =>
@@ -88,20 +65,35 @@ const wordings: Readonly<Record<ConditionName, Wording>> = {
       ),
   },
   scenario: {
-    header: (runs) =>
-      runs.some(({ scenario }) => scenario) ? [`scenario ${either(runs, ({ scenario }) => scenario ?? "none")}`] : [],
-    caption: scenarios,
     // A table or a figure of several scenarios names them itself.
     brief: (runs) => (runs.every(({ scenario }) => scenario === runs[0]!.scenario) ? scenarios(runs) : []),
+    details: scenarios,
   },
-  duration: {
-    header: (runs) => [`${range(runs.map(({ durationMs }) => Number((durationMs / 1000).toPrecision(4))))} s`],
-    caption: (runs) => [either(runs, (run) => `${duration(run.durationMs)} after ${warmup(run, runs)}`)],
-    brief: () => [],
-  },
-  terms: { caption: terms, brief: (runs) => terms(runs).filter((term) => !usualTerms.includes(term)) },
+  duration: { details: (runs) => [either(runs, (run) => `${duration(run.durationMs)} after ${warmup(run, runs)}`)] },
+  terms: { brief: terms, inFigure: unusualTerms },
   computer: {}, // The report's table of conditions names it.
 };
+
+const clients = (runs: Runs): string =>
+  counted(runs, "clientsPerSite", "client") +
+  (runs.every(({ clientSites }) => clientSites?.length === 1) ? " at one site" : ` per ${placeIn(runs)}`);
+
+export function arrivalsOf(runs: Runs): string[] {
+  const open = runs.filter(({ openLoop }) => openLoop);
+  return open.length === 0 ? [] : [`${openLoops(open).arrivals} arrivals from ${clients(open)}`];
+}
+
+/** A plug-in's option `reads` may mean anything, so only the workloads with a conflict rate are described. */
+export const statedReadsOf = ({ workload: { reads }, conflictRate, digests }: RunResult): number | null =>
+  typeof reads === "number" && conflictRate && digests?.workload === undefined ? reads : null;
+
+function shareOfReads(runs: Runs): string[] {
+  const shares = runs.map(statedReadsOf);
+  if (!shares.every((share) => share !== null)) return [];
+  return [shares.some((share) => share > 0) ? `${inPercent(shares)} reads` : "only writes"];
+}
+
+const inPercent = (shares: readonly number[]): string => `${range(shares, (share) => number(100 * share))} %`;
 
 function scenarios(runs: Runs): string[] {
   return distinct(runs.flatMap(({ scenario }) => (scenario ? [`scenario ${scenario}`] : [])));
@@ -112,13 +104,16 @@ function generators(runs: Runs): string[] {
   return counts.some((count) => count > 1) ? [`${range(counts)} load generators`] : [];
 }
 
-export function headerPhrases(runs: Runs): string[] {
-  const phrases = conditionNames("workload").flatMap((name) => wordings[name].header?.(runs) ?? []);
-  return [...phrases, `seed ${range(runs.map(({ seed }) => seed))}`];
-}
+/** In the header of the terminal's tables, the sites and the costs have lines of their own. */
+export const headerPhrases = (runs: Runs): string[] => [
+  ...briefOrder.flatMap((name) => (name === "sites" || name === "costs" ? [] : briefly(name, runs))),
+  `${range(runs.map(({ durationMs }) => Number((durationMs / 1000).toPrecision(4))))} s`,
+];
+
+export const seedsOf = (runs: Runs): string => `seed ${range(runs.map(({ seed }) => seed))}`;
 
 export function captionPhrases(runs: Runs): string[] {
-  return reportOrder.flatMap((name) => wordings[name].caption?.(runs) ?? []);
+  return distinct(reportOrder.flatMap((name) => [...briefly(name, runs), ...(wordings[name].details?.(runs) ?? [])]));
 }
 
 /** The sites come last, because their list can be long. */
@@ -139,24 +134,31 @@ export function mainPhrases(runs: Runs, room: number): { phrases: string[]; isCu
   return { phrases: essentials.flatMap(phrasesOf), isCut: true };
 }
 
-const briefly = (name: ConditionName, runs: Runs): string[] =>
-  (wordings[name].brief ?? wordings[name].caption)?.(runs) ?? [];
+const briefly = (name: ConditionName, runs: Runs): string[] => wordings[name].brief?.(runs) ?? [];
 
 /** The defaults in which protocols differ concern elections. Older results have no list of non-default options. */
 function unequalOptions(runs: Runs): string[] {
   return runs.some(({ faults, nonDefault }) => faults || nonDefault === undefined) ? unlikeOptions(runs) : [];
 }
 
-function network(runs: Runs, simulator: string): string[] {
-  const nameOf = ({ simulated, transport }: RunResult): string => (simulated ? simulator : transport);
-  return [either(runs, (run) => nameOf(run) + (run.topology === null ? "" : ` on ${datedTopology(run)}`))];
+function network(runs: Runs, nameOf: (run: RunResult) => string): string[] {
+  const hosts = [...Map.groupBy(runs, hostOf)].map(([host, own]) => {
+    const trips = own.map(({ topology, distances }) => (topology && !distances ? evenRttIn(topology) : undefined));
+    if (trips.every((ms) => ms !== undefined)) return `${host} with round trips of ${range(trips)} ms`;
+    if (own.every(({ topology }) => topology === null)) return host;
+    const places = either(own, (run) => {
+      if (run.topology === null) return "without delays";
+      return run.topology === lan ? "in a LAN" : `on ${nameOf(run)}`;
+    });
+    return `${host} ${places}`;
+  });
+  return [hosts.join(" or ")];
 }
 
 function hostOf(run: RunResult): string {
-  if (run.simulated) return "simulated";
+  if (run.simulated) return transportNames["sim"]!;
   // A figure's line may have no room for the share, but must not pass its throughput off as that of real machines.
-  if (hadSlowCores(run)) return "slowed replicas over TCP";
-  return run.transport === "tcp" ? "measured over TCP" : "measured in threads";
+  return `${hadSlowCores(run) ? "slowed replicas" : "measured"} ${transportNames[run.transport] ?? run.transport}`;
 }
 
 /** This looks the age up, because older results lack it. */
@@ -164,8 +166,13 @@ const ageIn = ({ topology, distances }: RunResult) => (distances === undefined ?
 
 function datedTopology(run: RunResult): string {
   const age = ageIn(run);
-  return age === undefined ? run.topology! : `${run.topology} (${ageText(age)})`;
+  return `the topology ${run.topology}${age === undefined ? "" : ` (${ageText({ year: age.year })})`}`;
 }
+
+export const newerTopologies = (runs: Runs): string[] =>
+  distinct(runs.flatMap((run) => (run.topology === null ? [] : (ageIn(run)?.newer ?? [])))).map(
+    (name) => `the topology ${name} has newer round trips`,
+  );
 
 function withYear(run: RunResult): string {
   const [name, age] = [run.topology!, ageIn(run)];
@@ -177,7 +184,7 @@ function leader(runs: Runs): string[] {
   const led = runs.filter(
     ({ checks, external, options }) => !external && (checks.leaders !== "unknown" || options["ask"] === "leader"),
   );
-  return led.length === 0 ? [] : [`${leaderTitle(led)} ${either(led, (run) => run.leader)}`];
+  return led.some(hasSites) ? [`${leaderTitle(led)} ${either(led, (run) => run.leader)}`] : [];
 }
 
 function openLoops(runs: Runs): { rates: number[]; arrivals: string } {
@@ -190,33 +197,25 @@ function warmup(run: RunResult, runs: Runs): string {
   return run.steady ? "an automatic warm-up" : `${varies}${duration(commonWarmupMs(run))} of warm-up`;
 }
 
-function shortWorkloads(runs: Runs): string[] {
-  return [either([...Map.groupBy(runs, (run) => run.workload.name).values()], shortWorkload)];
-}
-
-function spokenWorkloads(runs: Runs): string[] {
-  const rates = runs.map(({ workload, conflictRate }) => (workload.name === "conflict" ? conflictRate?.nominal : null));
-  return rates.every((rate) => typeof rate === "number")
-    ? [`${range(rates, (rate) => number(100 * rate))} % conflicts`]
-    : shortWorkloads(runs).map((name) => `workload ${name}`);
-}
-
-function shortWorkload(runs: Runs): string {
-  const { name } = runs[0]!.workload;
-  if (runs[0]!.stateMachine !== undefined) return `machine ${name}`;
-  const rates = runs.flatMap(({ conflictRate }) => conflictRate?.nominal ?? []);
-  return rates.length === 0 ? name : `${name} ${range(rates)}`;
+export function spokenWorkload(runs: Runs): string {
+  const parts = [...Map.groupBy(runs, (run) => run.workload.name)].map(([name, own]) => {
+    if (own[0]!.stateMachine !== undefined) return `state machine ${name}`;
+    const rates = own.flatMap(({ conflictRate }) => conflictRate?.nominal ?? []);
+    if (rates.length === 0) return `workload ${name}`;
+    return `${name === "conflict" ? "" : `workload ${name} with `}${inPercent(rates)} conflicts`;
+  });
+  return parts.join(" or ");
 }
 
 /** Parameters are listed only for a single workload, because those of another would mean something else. */
-function workload(runs: Runs): string {
+function workloadOptions(runs: Runs): string[] {
   const names = distinct(runs.map((run) => run.workload.name));
-  if (names.length > 1) return `${names.join(" or ")} workload`;
-  const { name, ...parameters } = runs[0]!.workload;
+  if (names.length > 1) return [];
+  const { name: _, ...parameters } = runs[0]!.workload;
   const list = Object.keys(parameters)
     .filter((key) => !isRedundant(key, runs))
-    .map((key) => `${key} ${span(runs.map((run) => run.workload[key]!))}`);
-  return `${name} workload${list.length > 0 ? ` (${list.join(", ")})` : ""}`;
+    .map((key) => `${key}=${span(runs.map((run) => run.workload[key]!))}`);
+  return list.length === 0 ? [] : [`workload options ${list.join(", ")}`];
 }
 
 /**
@@ -243,7 +242,7 @@ function measuredConflict(runs: Runs): string[] {
   const measured = runs.flatMap((run) => measuredConflictOf(run) ?? []);
   if (measured.length === 0) return [];
   const [low, high] = [percent(Math.min(...measured)), percent(Math.max(...measured))];
-  return [`measured conflict ${low === high ? low : `${low} to ${high}`}`];
+  return [`measured conflict rate ${low === high ? low : `${low} to ${high}`}`];
 }
 
 function either<T>(all: readonly T[], of: (one: T) => string): string {
@@ -259,11 +258,4 @@ function range(values: readonly number[], text: (value: number) => string = Stri
 function counted(runs: Runs, key: "replicas" | "clientsPerSite", noun: string): string {
   const counts = runs.map((run) => run[key]);
   return `${range(counts)} ${noun}${counts.every((count) => count === 1) ? "" : "s"}`;
-}
-
-/** Returns "5 replicas", or the ends of a figure's axis, as in "3 to 5 replicas". */
-function countSpan(runs: Runs, key: "replicas" | "clientsPerSite", noun: string): string {
-  const counts = runs.map((run) => run[key]);
-  const [least, most] = [Math.min(...counts), Math.max(...counts)];
-  return least === most ? plural(most, noun) : `${least} to ${plural(most, noun)}`;
 }

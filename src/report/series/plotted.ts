@@ -5,7 +5,7 @@ import { accidentNotes } from "../../bench/result/caveats.ts";
 import { withRuns } from "./excerpt.ts";
 import { namedSeries } from "./notes.ts";
 import { isUnanswered, type Measure } from "./measures.ts";
-import { panelName } from "./sweep-points.ts";
+import { settingsNamed } from "./spoken.ts";
 import { distinct } from "../list.ts";
 import { without } from "./families.ts";
 import type { Setting } from "./setting.ts";
@@ -20,7 +20,7 @@ export function withoutRefined(setting: Setting): Setting {
 export function withGaps(setting: Setting, ...shown: Measure["of"][]): Setting {
   const gaps = namedSeries(setting).flatMap(({ name, runs }) => {
     const lacking = runs.filter((run) => shown.some((of) => isUnanswered(of, run)));
-    const points = distinct(lacking.map(({ varied = {} }) => panelName(without(varied, ["seed"]))));
+    const points = distinct(lacking.map(({ varied = {} }) => settingsNamed(without(varied, ["seed"]), runs)));
     const where = points.length > 2 ? `${points.length} points` : points.join(" and ");
     return lacking.length === 0 ? [] : name + (where && ` at ${where}`);
   });

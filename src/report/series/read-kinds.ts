@@ -26,8 +26,8 @@ export function kindsAsSeries(setting: Setting): Setting {
   const [only, ...others] = setting.series;
   if (only === undefined || others.length > 0 || kindsCompared(setting) === undefined) return setting;
   const series = [...Map.groupBy(only.runs, ({ result }) => readByIn(result))].map(([kind, runs]) => ({
+    ...only,
     label: `${only.label}, ${kind}`,
-    name: only.name,
     style: styleOf(readKinds.indexOf(kind)),
     runs: runs.map(({ result, curves }) => ({
       curves,

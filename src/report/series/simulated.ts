@@ -20,16 +20,16 @@ function costsName({ name, borrowed }: CostsUsed, runs: readonly RunResult[]): s
     : `${name} (estimated from other protocols for ${distinct(unmeasured).join(", ")})`;
 }
 
-/** Returns, for example, "CPU costs mine", or nothing if no run had costs. */
+/** Returns, for example, "CPU cost model mine", or nothing if no run had costs. */
 export function costs(runs: readonly RunResult[]): string[] {
   const names = distinct(costsIn(runs).map((used) => costsName(used, runs)));
   const free = runs.some((run) => run.simulated && !run.costs) ? ["none"] : [];
-  return names.length === 0 ? [] : [`CPU costs ${[...names, ...free].join(" or ")}`];
+  return names.length === 0 ? [] : [`CPU cost model ${[...names, ...free].join(" or ")}`];
 }
 
 /** Returns what a reader must know about simulated numbers, or nothing if no run is simulated. */
 export function virtualTime(runs: readonly RunResult[]): string[] {
   if (!runs.some((run) => run.simulated)) return [];
-  const sources = costsIn(runs).map((used) => `CPU costs ${costsName(used, runs)}: ${used.source}`);
-  return ["simulated: all times are virtual", ...sources];
+  const sources = costsIn(runs).map((used) => `CPU cost model ${costsName(used, runs)}: ${used.source}`);
+  return [`simulated: all times are virtual${sources.length > 0 ? "" : ", and work takes no CPU time"}`, ...sources];
 }

@@ -1,14 +1,17 @@
 /** Names the values of varied keys as a person would say them, such as "4 KiB values". CSV and JSON keep their own names. */
 import type { Conditions } from "../../bench/result/conditions.ts";
+import type { RunResult } from "../../bench/result/result.ts";
 import { size } from "../text.ts";
+import { placeIn, readNames, transportNames } from "./names.ts";
 import { scaled, withUnit } from "./sweep-points.ts";
+
+type Runs = readonly RunResult[];
 
 const wordings: Readonly<Record<string, string>> = {
   "": "#",
   conflict: "# conflicts",
   reads: "# reads",
   crossGroup: "# cross-group transactions",
-  clients: "# clients per site",
   replicas: "# replicas",
   partitions: "# partitions",
   keysPerCommand: "# keys per command",
@@ -19,31 +22,37 @@ const wordings: Readonly<Record<string, string>> = {
   scenario: "#",
   topology: "the topology #",
   mix: "the mix #",
-  "read-by": "reads by #",
+  "read-by": "# reads",
+  transport: "runs #",
   leader: "the leader in #",
 };
 
 /** Returns a value without its key or unit. */
 export function valueWord(key: string, value: Conditions[string]): string {
+  if (key === "transport")
+    return value === "sim" ? "in the simulator" : (transportNames[String(value)] ?? String(value));
   if (typeof value !== "number") return String(value);
   if (key === "valueBytes") return value < 1024 ? `${value}-byte` : size(value);
   return String(scaled(key, value));
 }
 
 /** `values` are `valueWord`s, as in "0 to 10", for which this returns "0 to 10 % conflicts". */
-export function valuesNamed(key: string, values: string): string {
+export function valuesNamed(key: string, values: string, runs: Runs): string {
   if (key === "leader" && /^(best|worst)$/.test(values)) return `the ${values} leader`;
   // Their speed would otherwise look like a free gain.
-  if (key === "read-by" && /^(local|snapshot)$/.test(values)) return `${values} reads (which may be stale)`;
-  const wording = Object.hasOwn(wordings, key) ? wordings[key]! : `${key}=#`;
+  if (key === "read-by" && values === "snapshot") return `${readNames.snapshot} (which may be stale)`;
+  if (key === "read-by" && Object.hasOwn(readNames, values)) return readNames[values as keyof typeof readNames];
+  const usual = Object.hasOwn(wordings, key) ? wordings[key]! : `${key}=#`;
+  const wording = key === "clients" ? `# clients per ${placeIn(runs)}` : usual;
   // A time that was typed with its unit needs no second one.
   const text = wording.replace(/\d$/.test(values) ? "#" : /#(?: ms)?/, () => withUnit(key, values));
   return values === "1" ? text.replace(/^(1 [a-z]+)s\b(?!\/)/, "$1") : text;
 }
 
-export const valueNamed = (key: string, value: Conditions[string]): string => valuesNamed(key, valueWord(key, value));
+export const valueNamed = (key: string, value: Conditions[string], runs: Runs = []): string =>
+  valuesNamed(key, valueWord(key, value), runs);
 
-export const settingsNamed = (settings: Conditions): string =>
+export const settingsNamed = (settings: Conditions, runs: Runs = []): string =>
   Object.entries(settings)
-    .map(([key, value]) => valueNamed(key, value))
+    .map(([key, value]) => valueNamed(key, value, runs))
     .join(" and ");

@@ -31,7 +31,7 @@ export function spreadOver<T>(repeats: readonly T[], of: (repeat: T) => number |
 
 /** Describes the bounds that `spread` gives for `count` values. */
 export function spreadName(count: number): string {
-  return count < fewestForInterval ? "smallest to largest" : "95 % confidence interval of the median";
+  return count < fewestForInterval ? "range of the runs" : "95 % confidence interval of the median";
 }
 
 /**

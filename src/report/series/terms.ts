@@ -3,26 +3,48 @@
  * they most often make a comparison unfair.
  */
 import { readByIn, type RunResult } from "../../bench/result/result.ts";
+import { list } from "../findings/words.ts";
 import { distinct } from "../list.ts";
-import { isLabelled } from "./selection.ts";
+import { durabilityNames, readNames } from "./names.ts";
 
-export function terms(runs: readonly RunResult[]): string[] {
-  // A protocol that reads differently from the others is named.
-  const usual = runs.filter(({ external, ownReads }) => !external && !ownReads).map(readByIn);
-  const byKind = [...Map.groupBy(runs, (run) => (run.exec ? "the node's own method" : readByIn(run)))];
+type Runs = readonly RunResult[];
+
+export const terms = (runs: Runs): string[] => [...reads(runs), ...durability(runs), ...cpuShares(runs)];
+
+/** A figure has little room, so it leaves out the defaults. */
+export const unusualTerms = (runs: Runs): string[] => [
+  ...(runs.every((run) => readByIn(run) === "log" && !run.exec) ? [] : reads(runs)),
+  ...(runs.every(({ environment }) => environment.durability === "none") ? [] : durability(runs)),
+  ...cpuShares(runs),
+];
+
+/** Older results do not count their reads. */
+const hasReads = ({ workload, latencyMs: { byOperation } }: RunResult): boolean =>
+  Number(workload["reads"]) > 0 || (byOperation ? byOperation.read.count > 0 : workload["reads"] !== 0);
+
+/** A protocol that reads differently from the others is named. */
+function reads(all: Runs): string[] {
+  const runs = all.filter(hasReads);
+  const nameOf = (run: RunResult): string => (run.exec ? "the nodes' own kind of read" : readNames[readByIn(run)]);
+  const usual = distinct(runs.filter(({ external, ownReads }) => !external && !ownReads).map(nameOf));
+  const byKind = [...Map.groupBy(runs, nameOf)];
   const unusual = byKind
-    .filter(([kind]) => !usual.some((other) => other === kind))
-    .map(([kind, own]) => {
-      const names = distinct(own.map((run) => (isLabelled(run) ? run.title : run.protocol)));
-      return byKind.length === 1 ? kind : `${kind} (${names.join(", ")})`;
-    });
-  return [
-    `read by ${[...distinct(usual), ...unusual].join(", ")}`,
-    `durability ${distinct(runs.map((run) => run.environment.durability)).join(", ")}`,
-    ...replicaCpus(runs),
-  ];
+    .filter(([kind]) => !usual.includes(kind))
+    .map(([kind, own]) => (byKind.length === 1 ? kind : `${kind} in ${list(distinct(own.map(({ title }) => title)))}`));
+  return runs.length === 0 ? [] : [[list(usual, "or"), unusual.join(", ")].filter(Boolean).join(", but ")];
 }
 
+const durability = (runs: Runs): string[] => [
+  list(distinct(runs.map(({ environment: { durability: key } }) => durabilityNames[key] ?? key)), "or"),
+];
+
+function cpuShares(runs: Runs): string[] {
+  const shares = distinct(runs.flatMap(({ replicaCpu }) => replicaCpu ?? []));
+  const where = runs.every(({ replicaCpu }) => replicaCpu) ? "" : " in some runs";
+  return shares.length === 0 ? [] : [`each replica limited to ${shares.join(" or ")} CPU cores${where}`];
+}
+
+/** Returns the share of a core as the column `caveats` of a CSV file has it. */
 export function replicaCpus(runs: readonly RunResult[]): string[] {
   const shares = distinct(runs.map(({ replicaCpu }) => replicaCpu ?? "unlimited"));
   return runs.some(({ replicaCpu }) => replicaCpu) ? [`${shares.join(" or ")} CPU per replica`] : [];

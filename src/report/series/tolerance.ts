@@ -29,11 +29,19 @@ export function differInTolerance(series: readonly (readonly Tolerant[])[]): boo
   });
 }
 
+export const shortTolerance = (failures: string | null): string => `f=${failures ?? "?"}`;
+
+export const spokenTolerance = (failures: string | null): string =>
+  failures === null ? "fault tolerance unknown" : `tolerates ${failures} failure${failures === "1" ? "" : "s"}`;
+
 /** Returns a remark such as "f=1" for each series, or null if its name needs none. */
-export function toleranceRemarks(series: readonly (readonly RunResult[])[]): (string | null)[] {
+export function toleranceRemarks(
+  series: readonly (readonly RunResult[])[],
+  remark = shortTolerance,
+): (string | null)[] {
   if (!differInTolerance(series)) return series.map(() => null);
   const unusual = new Set(series.flat().flatMap((run) => (run.toleratedFailures === minority(run) ? [] : [run.title])));
-  return series.map((runs) => (unusual.has(runs[0]!.title) ? `f=${toleranceOf(runs) ?? "?"}` : null));
+  return series.map((runs) => (unusual.has(runs[0]!.title) ? remark(toleranceOf(runs)) : null));
 }
 
 /** Explains the remarks, gives the number for the series that have none, and adds those that a user's label omits. */

@@ -2,7 +2,7 @@
 import { isStall } from "../../bench/result/metric.ts";
 import { keyOfMarks, markOf } from "../findings/marks.ts";
 import type { Metric } from "../findings/metrics.ts";
-import { byPanel, byValue, type Point, seriesAt, shownValue, withPanels } from "../findings/points.ts";
+import { byPanel, byValue, type Point, runsAt, seriesAt, shownValue, withPanels } from "../findings/points.ts";
 import { contenders, hasStopped, medians, type Standing, toleratedBy, valueText } from "../findings/rank.ts";
 import { keyOfMap, winnersOf } from "../findings/winners.ts";
 import { capitalized, phrase } from "../findings/words.ts";
@@ -43,7 +43,7 @@ export function answerTable(metric: Metric, ranked: readonly Standing[], said?: 
   const title = [
     (isStall(measure) ? measure.title : capitalized(noun)) + (measure.unit && ` in ${measure.unit}`),
     withPanels(points),
-    key && `by ${titleOf(key)}`,
+    key && `by ${titleOf(key, runsAt(points))}`,
     isRepeated && "medians of the repeats",
   ];
   return {
@@ -101,7 +101,7 @@ export function mapTable({ noun, best }: Metric, all: readonly Standing[]): Answ
   };
   const rows = byPanel(points).map(([first]) => [first!.settings, ...axis.map(({ x }) => cellAt(first!.panel, x))]);
   return {
-    title: `Who has the ${best} ${noun}, by ${titleOf(axis[0]!.key!)}`,
+    title: `Who has the ${best} ${noun}, by ${titleOf(axis[0]!.key!, runsAt(points))}`,
     cells: [["", ...axis.map(headingOf)], ...rows],
     notes: keyOfMap(all),
     words: true,

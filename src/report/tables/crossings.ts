@@ -6,7 +6,7 @@ import { bounded } from "../findings/words.ts";
 import type { Setting } from "../series/setting.ts";
 import { panelsIn, titleOf, valueText } from "../series/sweep-points.ts";
 import { withoutUnits } from "../series/units.ts";
-import { type Cell, nameCell, plainCell, plainColumn, type Table } from "./table.ts";
+import { type Cell, nameCell, plainColumn, type Table, textCell } from "./table.ts";
 
 /** `key` must have numeric values. */
 export function crossingTable(setting: Setting, key: string, ending: string): Table {
@@ -21,8 +21,8 @@ export function crossingTable(setting: Setting, key: string, ending: string): Ta
         const seriesCell = (name: string): Cell =>
           nameCell(name, ...entries.flatMap((entry) => (entry.name === name ? entry.runs : [])));
         return [
-          plainCell(metric.noun),
-          ...(hasPanels ? [{ text: points[0]!.panel, values: [withoutUnits(points[0]!.panel)] }] : []),
+          textCell(metric.noun, metric.storedNoun ?? metric.noun),
+          ...(hasPanels ? [{ text: points[0]!.settings, values: [withoutUnits(points[0]!.panel)] }] : []),
           seriesCell(behind),
           seriesCell(ahead),
           valueCell(from),
@@ -38,7 +38,7 @@ export function crossingTable(setting: Setting, key: string, ending: string): Ta
   const titles = ["measure", ...(hasPanels ? ["with"] : []), "protocol", "falls behind", "from", "to"];
   return {
     name: `crossings${ending}`,
-    title: `Crossings by ${titleOf(key)}`,
+    title: `Crossings by ${titleOf(key, setting.runs)}`,
     columns: [
       ...titles.map(plainColumn),
       { title: "order changes", csv: ["change.from", "change.to"], added: "later" },

@@ -1,19 +1,11 @@
 /** Adds the columns that say what limited each row of a table. */
 import { accidentsText, rankable } from "../../bench/result/accidents.ts";
 import { rulesOf } from "../../bench/result/caveats.ts";
-import type { Limit, RunResult } from "../../bench/result/result.ts";
+import type { RunResult } from "../../bench/result/result.ts";
 import { distinct } from "../list.ts";
+import { limitNames } from "../series/names.ts";
 import { differInTolerance, toleranceOf } from "../series/tolerance.ts";
 import { type Cell, noCell, plainCell, plainColumn, type Table } from "./table.ts";
-
-const limitNames: Readonly<Record<Limit["by"], string>> = {
-  generator: "load generator (protocol not saturated)",
-  replica: "replica",
-  disk: "disk",
-  network: "network",
-  latency: "nothing (latency-bound)",
-  unknown: "unknown",
-};
 
 /** Appends columns for each row's tolerated failures, limit, warnings and accidents. Those without content are hidden. */
 export function withLimits(table: Table, warningsAdded: true | "last" = "last"): Table {
@@ -26,9 +18,9 @@ export function withLimits(table: Table, warningsAdded: true | "last" = "last"):
   const expectsLimit = runs.flat().some(({ limit, faults }) => limit !== undefined && !faults);
   const all = [
     ...(differInTolerance(runs) ? [column("tolerated failures", true, (own) => plainCell(toleranceOf(own)))] : []),
-    column("limited by", expectsLimit || "last", (own) => limitCell(rankable(own))),
+    { ...column("limited by", expectsLimit || "last", (own) => limitCell(rankable(own))), title: "bottleneck" },
     column("warnings", warningsAdded, (own) => plainCell(distinct(own.flatMap(rulesOf)).join(", ") || null)),
-    column("accident", "last", (own) => plainCell(accidentsText(own) || null)),
+    { ...column("accident", "last", (own) => plainCell(accidentsText(own) || null)), title: "disturbance" },
   ];
   const rows = table.rows.map((row, index) => [...row, ...all.map(({ cells }) => cells[index]!)]);
   return { ...table, columns: [...table.columns, ...all], rows };

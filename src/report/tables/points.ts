@@ -1,7 +1,15 @@
 /** Tables with a row for each series at each point of a sweep, or for each series alone if nothing varies. */
 import { shownRepeats } from "../../bench/result/accidents.ts";
 import type { RunResult } from "../../bench/result/result.ts";
-import { knownRatioOf, nounOf, pairedMeasures, ratioText, relativesOf, verdictText } from "../findings/paired.ts";
+import {
+  knownRatioOf,
+  nounOf,
+  pairedMeasures,
+  ratioText,
+  relativesOf,
+  storedVerdictText,
+  verdictText,
+} from "../findings/paired.ts";
 import { bounded, formatOf } from "../findings/words.ts";
 import { distinct } from "../list.ts";
 import { panelOf } from "../series/families.ts";
@@ -40,6 +48,7 @@ import {
   plainCell,
   plainColumn,
   type Table,
+  textCell,
   unused,
 } from "./table.ts";
 
@@ -68,7 +77,7 @@ function pointsOf(setting: Setting, key: string | null): { keyColumns: Column[];
     });
   });
   return {
-    keyColumns: keys.map((one) => ({ title: titleOf(one), csv: [one] })),
+    keyColumns: keys.map((one) => ({ title: titleOf(one, setting.runs), csv: [one] })),
     points: points.toSorted((a, b) => a.ranks.map((rank, i) => rank - b.ranks[i]!).find((gap) => gap !== 0) ?? 0),
   };
 }
@@ -137,7 +146,10 @@ export function pairedTable(setting: Setting, key: string | null, ending: string
       ...pairedMeasures.flatMap((measure) => {
         const found = knownRatioOf(measure, one);
         const values = found === null ? [null, null, null] : [found.ratio, found.low, found.high];
-        return [{ text: ratioText(found), values }, plainCell(verdictText(measure, one))];
+        return [
+          { text: ratioText(found), values },
+          textCell(verdictText(measure, one), storedVerdictText(measure, one)),
+        ];
       }),
     ]),
   );
@@ -149,7 +161,12 @@ export function pairedTable(setting: Setting, key: string | null, ending: string
   return {
     name: `paired${ending}`,
     title: "Paired ratios [95 % confidence interval]",
-    columns: [...keyColumns, ...["protocol", "baseline", "starts"].map(plainColumn), ...ratioColumns],
+    columns: [
+      ...keyColumns,
+      ...["protocol", "baseline"].map(plainColumn),
+      { title: "repeats", csv: ["starts"] },
+      ...ratioColumns,
+    ],
     rows,
   };
 }
@@ -180,7 +197,15 @@ export function siteTable(setting: Setting, key: string | null, ending: string):
       // The floor has a row at the top, and another wherever a point changes it, as more replicas do.
       if (index > 0 && String(floors[index]) === String(floors[index - 1])) return [row];
       const floor = floors[index]!.flatMap((ms) => [numberCell(ms), noCell]);
-      return [[...keyCells, plainCell("floor: nearest majority"), ...floor, ...sites.map(() => noCell)], row];
+      return [
+        [
+          ...keyCells,
+          textCell("round trip to a majority", "floor: nearest majority"),
+          ...floor,
+          ...sites.map(() => noCell),
+        ],
+        row,
+      ];
     }),
   };
 }

@@ -7,14 +7,14 @@ import { type Answer, answerTo, type Part, sentencesIn } from "../findings/answe
 import { missedThresholds, withoutFaults } from "../findings/verdict.ts";
 import { distinct } from "../list.ts";
 import { plainSettings, sweptSettings } from "../series/families.ts";
-import { namedByProtocol } from "../series/notes.ts";
+import { changedOptions, namedByProtocol } from "../series/notes.ts";
 import { stylesOf } from "../series/style.ts";
 import { varyingTolerance } from "../series/tolerance.ts";
 import type { AnswerTable } from "../tables/answer.ts";
 import { lines } from "../text.ts";
 import { briefVerdict } from "./brief-verdict.ts";
 import { briefWarnings } from "./brief-warnings.ts";
-import { changedOptions } from "./header.ts";
+import { chosenFlags } from "./header.ts";
 import { paragraph, type Said } from "./summary.ts";
 import { table } from "./table.ts";
 import { folded, type Form, prose, red, terminalWidth } from "./terminal.ts";
@@ -82,10 +82,9 @@ export function answerScreen(result: ResultFile, form: Form = "brief"): string {
 
 /** Returns those lines of the header without which a table could mislead. */
 const termsOf = (runs: readonly RunResult[]): string[] => [
-  ...distinct(runs.flatMap(({ chosen }) => (chosen === undefined ? [] : `chosen to fit your flags: ${chosen}`))),
-  ...changedOptions(runs),
-  ...[varyingTolerance, traitorNotes, routingNotes, execNotes].flatMap((notesOf) =>
-    notesOf(namedByProtocol(runs)).map((text) => `! ${text}`),
+  ...chosenFlags(runs),
+  ...[changedOptions, varyingTolerance, traitorNotes, routingNotes, execNotes].flatMap((notesOf) =>
+    notesOf(namedByProtocol(runs)),
   ),
 ];
 

@@ -1,27 +1,20 @@
 /** Sums up the checks in one line, or in one for each group of protocols whose verdicts differ. */
 import { lostQuorum } from "../../bench/result/accidents.ts";
 import type { RunResult } from "../../bench/result/result.ts";
-import { skippedChecks, stalenessOf } from "../../bench/result/skipped-checks.ts";
+import { skippedChecks } from "../../bench/result/skipped-checks.ts";
 import { withoutRule } from "../../bench/result/warning-rules.ts";
-import { range } from "../findings/words.ts";
-import { checksThat, checkTitle, isBaseline, isConclusive, needsSimulator, skipOf } from "../verdict.ts";
+import { shownBy } from "../findings/shown.ts";
+import { checksThat, checkTitle, failedTitle, isBaseline, isConclusive, needsSimulator } from "../verdict.ts";
 import { violations } from "./summary.ts";
 import { prose, red, terminalWidth } from "./terminal.ts";
 
 export const briefVerdict = (runs: readonly RunResult[], width = terminalWidth()): string[] =>
-  [...Map.groupBy(runs, keyOf).values()].map((own) => {
+  [...Map.groupBy(runs, (run) => verdictOf(run).join()).values()].map((own) => {
     const [mark, text] = verdictOf(own[0]!);
-    const scope = scopeOf(own, runs);
-    if (mark === "✗") return red(prose(`✗ ${scope}${text}`, width));
-    return prose(mark === "?" ? `? ${scope}${text}` : `✓ ${scope}${passed(own)}${text}`, width);
+    if (mark === "✓") return prose(`✓ ${shownBy(own, runs).join(" ")}`, width);
+    const line = prose(`${mark} ${scopeOf(own, runs)}${text}`, width);
+    return mark === "✗" ? red(line) : line;
   });
-
-/** Runs share a ✓ only if they passed the same checks, apart from the one that needs a leader. */
-const keyOf = (run: RunResult): string => {
-  const [mark, text] = verdictOf(run);
-  const held = mark === "✓" ? checksThat("held", [run]).filter((check) => check !== "leaders") : [];
-  return [mark, text, ...held].join(" ");
-};
 
 /** Shows the first line of the first violation of each check, because the later ones mostly follow from it. */
 export const briefViolations = (runs: readonly RunResult[]): string[] =>
@@ -47,25 +40,10 @@ export const scopeOf = (some: readonly RunResult[], all: readonly RunResult[]): 
 
 const verdictOf = (run: RunResult): readonly [mark: "✓" | "✗" | "?", text: string] => {
   const failed = checksThat("failed", [run]);
-  if (failed.length > 0) return ["✗", `checks failed: ${failed.map(checkTitle).join(", ")}`];
+  if (failed.length > 0) return ["✗", `checks failed: ${failed.map(failedTitle).join(", ")}`];
   if (isBaseline(run)) return ["?", "no check failed, but a baseline promises no order"];
   if (!isConclusive(run)) return ["?", `no check failed, but ${doubts(run).join("; ")}`];
-  const { length } = skippedChecks(run).filter(needsSimulator);
-  return ["✓", guarantee(run) + (length === 0 ? "" : `; ${length} more only in the simulator`)];
-};
-
-const passed = (runs: readonly RunResult[]): string => {
-  const count = range(runs.map((run) => checksThat("held", [run]).length));
-  // Protocols have different numbers of checks, and a range would read as if some had failed.
-  return count.includes(" to ") ? "all checks passed" : `${count} ${count === "1" ? "check" : "checks"} passed`;
-};
-
-/** Readers take ✓ to mean linearizable, so the line always says how much of that was checked. */
-const guarantee = (run: RunResult): string => {
-  const skip = skipOf(run, "linearizable");
-  if (skip !== null) return `, without linearizable (${skip.why})`;
-  const serializable = run.checks.serializable === true && stalenessOf(run) === 0 ? " and serializable" : "";
-  return `, linearizable${serializable} on ${run.sample ? "a sample" : "the whole history"}`;
+  return ["✓", ""];
 };
 
 const doubts = (run: RunResult): string[] => {
@@ -79,7 +57,7 @@ const doubts = (run: RunResult): string[] => {
     ...history.map(withoutRule),
     ...[...Map.groupBy(skips, ({ why }) => why)].map(
       ([why, own]) =>
-        `${own.map(({ check }) => checkTitle(check)).join(", ")} ${own.length === 1 ? "was" : "were"} not checked (${why})`,
+        `${own.map(({ check }) => `"${checkTitle(check)}"`).join(", ")} ${own.length === 1 ? "was" : "were"} not checked (${why})`,
     ),
   ];
 };

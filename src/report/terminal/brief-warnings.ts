@@ -1,10 +1,8 @@
-/** Formats each warning as one line with its remedy. `--verbose` and the report have its figures and its rule. */
-import { faultNotes, scopeOf } from "../../bench/result/caveats.ts";
+/** Formats each warning with its remedy. `--verbose` and the report have its figures and its rule. */
+import { faultNotes } from "../../bench/result/caveats.ts";
 import { withoutLoneNoise } from "../../bench/result/lone-noise.ts";
 import type { RunResult } from "../../bench/result/result.ts";
-import { textOf } from "../../bench/result/warning-rules.ts";
-import { ruleNamed } from "../../bench/result/warnings.ts";
-import { distinct } from "../list.ts";
+import { adviceOn } from "../findings/advice.ts";
 import { namedByProtocol } from "../series/notes.ts";
 import { readFallbacks } from "./read-paths.ts";
 import { type Form, prose, terminalWidth } from "./terminal.ts";
@@ -15,21 +13,13 @@ export const warnedIn = (form: Form, runs: readonly RunResult[]): readonly RunRe
 
 export const briefWarnings = (given: readonly RunResult[], width = terminalWidth()): string[] => {
   const runs = warnedIn("brief", given);
-  const all = runs.flatMap((run) =>
-    run.warnings.flatMap(({ rule }) => textOf(ruleNamed(rule).advice, run) ?? []).map((text) => ({ run, text })),
-  );
-  const lines = [...Map.groupBy(all, ({ text }) => text)].map(([text, own]) => {
-    if (own.length === runs.length) return `! ${text}`;
-    // The reader of a sweep needs to know which cells of its table a warning concerns.
-    if (runs.some(({ varied }) => varied))
-      return `! ${scopeOf(namedByProtocol(runs), (run) => own.some((one) => one.run === run))}: ${text}`;
-    const names = distinct(own.map(({ run }) => run.protocol));
-    const { length: total } = runs.filter(({ protocol }) => names.includes(protocol));
-    const named = `! ${names.join(", ")}${own.length < total ? ` (${own.length} of ${total})` : ""}: ${text}`;
-    return named.length <= width ? named : `! ${own.length} of ${runs.length} runs: ${text}`;
-  });
-  return [...lines.map((line) => prose(line, width)), ...otherWarnings(runs, width)];
+  const texts = adviceOn(namedByProtocol(runs), ({ warnings }) => warnings.map(({ rule }) => rule));
+  return [...texts.map((text) => prose(`! ${text}`, width)), ...otherWarnings(runs, width)];
 };
+
+/** The full form puts what a run has stored about a warning below the words of the brief one. */
+export const withAdvice = (run: RunResult, rule: string, details: string): string =>
+  prose(`! ${[...adviceOn(namedByProtocol([run]), () => [rule]), details].join("\n  ")}`);
 
 /** Returns the warnings that no run stores, which read the same in every form. */
 export const otherWarnings = (runs: readonly RunResult[], width = terminalWidth()): string[] => [

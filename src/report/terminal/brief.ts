@@ -1,7 +1,10 @@
 /** Formats what `run` prints in a terminal without `--verbose`: the main figures, and every reason to doubt them. */
+import { fastPathRemark } from "../../bench/result/fast-path.ts";
 import { metricFor } from "../findings/metrics.ts";
 import { withoutFaults } from "../findings/verdict.ts";
+import { capitalized, list } from "../findings/words.ts";
 import { operationMeasures, outageMeasureOf } from "../series/measures.ts";
+import { averaged } from "../series/names.ts";
 import { lines } from "../text.ts";
 import { briefVerdict, briefViolations, scopeOf } from "./brief-verdict.ts";
 import { briefWarnings } from "./brief-warnings.ts";
@@ -12,23 +15,21 @@ import {
   column,
   type Column,
   fastPathColumn,
-  limitCell,
-  limitColumn,
-  limitTitle,
+  limitText,
   msColumn,
   pooled,
+  pooledNote,
   responseColumns,
   type Runs,
   throughputColumn,
 } from "./columns.ts";
-import { marginCell, mediansLine } from "./medians.ts";
+import { marginCell, medianCell, mediansLine } from "./medians.ts";
 import { latencyOf } from "../../bench/result/metric.ts";
 import {
   alwaysFast,
   byProtocol,
   bySite,
   medianTable,
-  nameOf,
   paragraph,
   protocolRatios,
   remarksOn,
@@ -45,9 +46,9 @@ export const briefSummary = (runs: Runs, said?: Said): string => {
     header(runs, mediansLine(rows, "brief"), "brief"),
     rows.length === 1 ? listOf(runs) : overview(runs),
     ...protocolRatios(runs, "brief", said),
-    ...bySite(runs),
+    ...bySite(runs, "median latency by site, ms", "round trip to a majority"),
     ...briefViolations(runs),
-    ...paragraph(alwaysFast(runs)),
+    ...paragraph(rows.length === 1 ? [] : alwaysFast(runs)),
     [
       ...thresholds(runs),
       ...briefVerdict(runs),
@@ -63,10 +64,16 @@ const listOf = (runs: Runs): string => {
   const latencies = (["mean", "p50", "p90", "p99"] as const).map(
     (which) => `${which} ${marginCell(runs, latencyOf("response", which), figure, " ms")}`,
   );
+  const limit = runs.some((run) => run.limit) && limitText(runs);
+  const isIdle = runs.every((run) => run.limit?.by === "latency");
+  const more = isIdle ? `; try ${runs[0]!.openLoop ? "a higher --rate" : "more --clients"}` : "";
   const items = [
-    ["throughput", [marginCell(runs, (run) => run.throughputOpsPerSec, figure, " ops/s")]] as const,
+    [
+      "throughput",
+      [marginCell(runs, (run) => run.throughputOpsPerSec, figure, " ops/s"), ...(limit ? [`(${limit}${more})`] : [])],
+    ] as const,
     [`${pooled(runs)}latency`, latencies] as const,
-    ...[...optionalColumns(runs), limitColumn(runs)]
+    ...optionalColumns(runs, fastPathRemark(runs))
       .filter((one) => one !== false)
       .map(([title, cell]) => [title, [cell(runs, 0)]] as const),
   ];
@@ -76,7 +83,7 @@ const listOf = (runs: Runs): string => {
       (line, at) => (at === 0 ? `  ${title}` : "").padEnd(indent) + line,
     ),
   );
-  return [nameOf(runs[0]!, runs), ...shown].join("\n");
+  return [...shown.map((line) => prose(line)), ...pooledNote(runs).map((note) => prose(`  ${note}`))].join("\n");
 };
 
 const overview = (runs: Runs): string => {
@@ -84,18 +91,23 @@ const overview = (runs: Runs): string => {
   const { measure } = metricFor(runs);
   const shown = medianTable("protocol", runs, [
     throughputColumn("ops/s", marginCell),
-    measure.name.endsWith("mean") && msColumn(measure.pooled ? "mean" : "mean of sites", measure.of, marginCell),
+    measure.name.endsWith("mean") && msColumn("mean", measure.of, marginCell),
     ...responseColumns(pooled(runs), "", marginCell),
     ...optionalColumns(runs),
   ]);
-  const limits = [...Map.groupBy(rows, limitCell)].map(([limit, own]) =>
-    own.length === rows.length ? limit : `${limit} (${own.map(([first]) => first!.protocol).join(", ")})`,
+  const limits = [...Map.groupBy(rows.filter(limitText), limitText)].map(([limit, own]) =>
+    own.length === rows.length ? `all protocols: ${limit}` : `${list(own.map(([first]) => first!.title))}: ${limit}`,
   );
-  return [shown, ...(runs.some(({ limit }) => limit) ? [prose(`${limitTitle} ${limits.join("; ")}`)] : [])].join("\n");
+  const key = [
+    ...(measure.name.endsWith("mean") && measure.averaged ? [`the mean is ${averaged(runs)}`] : []),
+    ...pooledNote(runs),
+  ];
+  const notes = [key, runs.some(({ limit }) => limit) ? limits : []].filter(({ length }) => length > 0);
+  return [shown, ...notes.map((parts) => prose(`${capitalized(parts.join("; "))}.`))].join("\n");
 };
 
 /** Returns the figures that only some experiments have. */
-const optionalColumns = (runs: Runs): Column[] => {
+const optionalColumns = (runs: Runs, fastRemark = ""): Column[] => {
   const apart = operationMeasures(runs).filter(({ name }) => name.endsWith("p50"));
   const outage = outageMeasureOf(runs);
   const commits = runs.some(({ transactions }) => transactions);
@@ -103,7 +115,7 @@ const optionalColumns = (runs: Runs): Column[] => {
     ...apart.map((measure) => msColumn(axisOf(measure, runs).replace(", ms", ""), (run) => measure.of(run))),
     commits && column("commits/s", (run) => run.transactions?.commitsPerSec, figure, marginCell),
     commits && column("write commits/s", (run) => run.transactions?.writeCommitsPerSec, figure, marginCell),
-    runs.some(({ paths }) => paths) && fastPathColumn(),
+    runs.some(({ paths }) => paths) && fastPathColumn((...cell) => medianCell(...cell) + fastRemark),
     runs.some(({ faults }) => faults) && msColumn(outage.axis.replace(", ms", ""), outage.of, marginCell),
     accidentColumn(runs),
   ];

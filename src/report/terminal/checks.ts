@@ -3,7 +3,7 @@
  * rest.
  */
 import type { CheckName } from "../../check/violation.ts";
-import { checkNames, checkTitle, exceptStaleness, skipsText } from "../verdict.ts";
+import { checkNames, checkTitle, exceptStaleness, failedTitle, skipsText, storedCheckTitle } from "../verdict.ts";
 import { distinct } from "../list.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import { skipOf, stalenessOf } from "../../bench/result/skipped-checks.ts";
@@ -20,12 +20,13 @@ export const checks = (runs: readonly RunResult[], labelOf: (run: RunResult) => 
     const seen = distinct(its.filter((mark) => mark !== "–"));
     return seen.length > 1 ? "unlike" : seen[0];
   });
-  const all = (mark: "✓" | "✗"): string => (byMark.get(mark) ?? []).map(([check]) => checkTitle(check)).join(", ");
+  const all = (mark: "✓" | "✗"): string =>
+    (byMark.get(mark) ?? []).map(([check]) => (mark === "✓" ? checkTitle : failedTitle)(check)).join(", ");
   const [held, broken, unlike] = [all("✓"), all("✗"), byMark.get("unlike") ?? []];
   return [
     ...(unlike.length === 0 ? [] : [tableOf(unlike, runs.map(labelOf)), ""]),
-    ...(held === "" ? [] : [prose(`✓ ${held}`)]),
-    ...(broken === "" ? [] : [failure(broken)]),
+    ...(held === "" ? [] : [prose(`✓ checks passed: ${held}`)]),
+    ...(broken === "" ? [] : [failure(`checks failed: ${broken}`)]),
     ...(runs.some((run) => stalenessOf(run) > 0) ? [prose(`serializable: strictly so, ${exceptStaleness}`)] : []),
     ...reasons(runs),
     ...sampleText(runs),
@@ -41,13 +42,13 @@ const markOf = (run: RunResult, check: CheckName): Mark => {
 const tableOf = (unlike: readonly (readonly [CheckName, readonly Mark[]])[], labels: readonly string[]): string =>
   [
     table(
-      ["checks", ...unlike.map(([check]) => checkTitle(check))],
+      ["checks", ...unlike.map(([check]) => storedCheckTitle(check))],
       labels.map((label, run) => [label, ...unlike.map(([, marks]) => marks[run]!)]),
     ),
     "✓ held  ✗ broken  ? not checked  – does not apply",
   ].join("\n");
 
-/** Lists the checks without a verdict and the reasons, as in "? not checked: linearizable (--history)". */
+/** Lists the checks without a verdict and the reasons, as in "? not checked: linearizable (needs --history)". */
 export const reasons = (runs: readonly RunResult[]): string[] =>
   [true, false].flatMap((applies) => {
     const text = skipsText(runs, applies, ({ protocol }) => protocol);
@@ -63,5 +64,9 @@ const sampleText = (runs: readonly RunResult[]): string[] => {
   const count = whole(Math.min(...samples));
   const least = samples.length === 1 ? "" : "at least ";
   const others = runs.some(({ exec }) => exec) ? ", and on all operations of exec nodes" : "";
-  return [prose(`linearizable: checked on ${least}${count} operations after the load${others}; --history checks all`)];
+  return [
+    prose(
+      `Linearizability was checked on a sample of ${least}${count} operations after the load${others}. --history checks the whole run.`,
+    ),
+  ];
 };

@@ -5,6 +5,7 @@ import { alignedPercent } from "../../bench/result/percent.ts";
 import { fastShare, type RunResult } from "../../bench/result/result.ts";
 import { distinct } from "../list.ts";
 import { type Measure, sitesDiffer } from "../series/measures.ts";
+import { limitNames, placeIn } from "../series/names.ts";
 import { medianCell, type ValueOf } from "./medians.ts";
 import { figure, table } from "./table.ts";
 
@@ -53,3 +54,18 @@ const limitOf = ({ limit }: RunResult): string => limit?.by.replace("generator",
 export const limitCell = (runs: Runs): string => distinct(rankable(runs).map(limitOf)).join(", ") || "–";
 
 export const limitColumn = (runs: Runs): Column => runs.some(({ limit }) => limit) && [limitTitle, limitCell];
+
+/** Says in words what `limitCell` has as keys. */
+export const limitText = (runs: Runs): string =>
+  distinct(rankable(runs).map(({ limit }) => limitNames[limit?.by ?? "unknown"])).join(", or ");
+
+/** Explains the words of a table that a reader cannot guess. Scripts read the table itself, so those cannot change. */
+export const keyOfColumns = (runs: Runs): string[] => [
+  ...pooledNote(runs),
+  ...(rankable(runs).some(({ limit }) => limit?.by === "latency")
+    ? [`"${limitTitle} latency" means ${limitNames.latency}: clients only waited for replies`]
+    : []),
+];
+
+export const pooledNote = (runs: Runs): string[] =>
+  runs.some(sitesDiffer) ? [`"pooled" means over the requests of all ${placeIn(runs)}s together`] : [];

@@ -1,9 +1,15 @@
 /** Formats the terminal output of `compare`: what differs between the two sides, then a table for each point. */
 import { electedText } from "../findings/elections.ts";
 import { doubtFor, doubtText } from "../findings/reasons.ts";
+import { list, phrase } from "../findings/words.ts";
 import { distinct } from "../list.ts";
 import { noBatching } from "../series/assumptions.ts";
+import { without } from "../series/families.ts";
+import { headerPhrases } from "../series/phrases.ts";
 import { virtualTime } from "../series/simulated.ts";
+import { settingsNamed } from "../series/spoken.ts";
+import { lines, plural } from "../text.ts";
+import { failedTitle } from "../verdict.ts";
 import { caveatsOf, execNotes, lockstepNote, optionsNote, type NamedRuns } from "../../bench/result/caveats.ts";
 import {
   byPoint,
@@ -16,9 +22,9 @@ import { sharedCoresNote } from "../../bench/result/cores.ts";
 import { fastPathNotes } from "../../bench/result/fast-path.ts";
 import { isPooled, siteMeans } from "../../bench/result/metric.ts";
 import type { RunResult } from "../../bench/result/result.ts";
-import { limitCell, limitTitle, pooled } from "./columns.ts";
+import { limitText, pooled } from "./columns.ts";
 import { figure, table } from "./table.ts";
-import { failure, prose } from "./terminal.ts";
+import { failure, prose, terminalWidth } from "./terminal.ts";
 import { unitOf, withUnits } from "../series/units.ts";
 
 type Sides = readonly [NamedRuns, NamedRuns];
@@ -55,13 +61,22 @@ export const differenceText = (difference: Difference): string => {
   return `${name} is ${a} in A, ${b} in B`;
 };
 
+const pointLines = (runs: readonly RunResult[]): string[] => {
+  const varied = settingsNamed(without(runs[0]!.varied ?? {}, ["seed"]), runs);
+  return [
+    phrase(list(distinct(runs.map(({ title }) => title))), varied && `with ${varied}`),
+    ...lines(headerPhrases(runs), " · ", terminalWidth()),
+  ];
+};
+
 const pointText = (comparison: PointComparison, sides: Sides): string => {
-  const { point, repeats, metrics, missing, differences, weaker = [] } = comparison;
+  const { repeats, metrics, missing, differences, weaker = [] } = comparison;
   const [a, b] = [sides[0].name, sides[1].name];
   const starts = distinct(metrics.flatMap((metric) => metric.starts ?? []));
   const above = [
-    `${point} · repeats ${repeats[0]} and ${repeats[1]}`,
-    ...(starts.length === 0 ? [] : [`paired: ratios and intervals are over ${starts.join(" or ")} starts`]),
+    ...pointLines(sides.flatMap(({ runs }) => runs)),
+    `${plural(repeats[0], "run")} of ${a} and ${repeats[1]} of ${b}`,
+    ...(starts.length === 0 ? [] : [`paired: ratios and intervals are over ${starts.join(" or ")} repeats`]),
     ...optionsNote(withUnits(sides)),
     ...execNotes(sides),
     ...(differences.length === 0 ? [] : [`options differ: ${differences.map(differenceText).join("; ")}`]),
@@ -73,21 +88,19 @@ const pointText = (comparison: PointComparison, sides: Sides): string => {
     ...explanations(metrics, [...sides[0].runs, ...sides[1].runs]),
     ...elections(sides),
     ...(metrics.some(({ metric }) => siteMeans.some(({ name }) => name === metric))
-      ? ["siteMean gives each site the same weight; the other latencies pool all requests, so busy sites count more"]
+      ? ["siteMean is averaged over sites; a pooled latency is over all requests, so busy sites count more"]
       : []),
     ...missing.map(
       ({ metric, runs }) => `${metric} was not measured in ${runs[0]} runs of ${a} and ${runs[1]} of ${b}`,
     ),
-    ...(isLimited
-      ? [`${limitTitle}: ${sides.map(({ name, runs }) => `${limitCell(runs)} in ${name}`).join("; ")}`]
-      : []),
+    ...(isLimited ? [sides.map(({ name, runs }) => `${name}: ${limitText(runs) || "not measured"}`).join("; ")] : []),
     ...sharedCoresNote(sides.flatMap(({ runs }) => runs)),
     ...[...caveatsOf(sides), ...lockstepNote(sides), ...fastPathNotes(sides)].map((line) => `! ${line}`),
   ];
   return [
     prose(above.join("\n")),
     repeats.includes(0) && metrics.length === 0
-      ? `not compared: every run of ${repeats[0] === 0 ? a : b} had an accident`
+      ? `not compared: every run of ${repeats[0] === 0 ? a : b} was disturbed`
       : table(
           ["", a, b, `${b} / ${a}`, "95 %", "verdict"],
           metrics.map((metric) => rowOf(metric, sides, missing.find((each) => each.metric === metric.metric)?.runs)),
@@ -104,7 +117,7 @@ const elections = (sides: Sides): string[] => {
 
 /** A protocol that is incorrect may well be faster. */
 const failedChecks = ({ name, runs }: NamedRuns): string[] => {
-  const checks = distinct(runs.flatMap(({ violations }) => violations.map(({ check }) => check)));
+  const checks = distinct(runs.flatMap(({ violations }) => violations.map(({ check }) => failedTitle(check))));
   return checks.length === 0 ? [] : [failure(`checks failed in ${name}: ${checks.join(", ")}`)];
 };
 

@@ -2,23 +2,15 @@
  * Formats the lines above a table in the terminal: the conditions of its runs, and anything that makes them unequal.
  */
 import { roundTripsIn } from "../../bench/result/prediction.ts";
+import { list } from "../findings/words.ts";
 import { distinct } from "../list.ts";
-import { namedByProtocol } from "../series/notes.ts";
+import { changedOptions, namedByProtocol } from "../series/notes.ts";
 import { pairingNote } from "../series/pairing.ts";
-import { headerPhrases } from "../series/phrases.ts";
-import { virtualTime } from "../series/simulated.ts";
-import { terms } from "../series/terms.ts";
-import { withUnits } from "../series/units.ts";
+import { arrivalsOf, headerPhrases, newerTopologies, seedsOf, spokenWorkload } from "../series/phrases.ts";
+import { costs, virtualTime } from "../series/simulated.ts";
 import { unlikeOptions } from "../series/unlike-options.ts";
 import { lines } from "../text.ts";
-import {
-  clientsNote,
-  execNotes,
-  generatorsNote,
-  multicastNote,
-  optionsNote,
-  routingNotes,
-} from "../../bench/result/caveats.ts";
+import { clientsNote, execNotes, generatorsNote, multicastNote, routingNotes } from "../../bench/result/caveats.ts";
 import { hadCrashInWarmup } from "../../bench/result/degraded.ts";
 import { detectionNote } from "../../bench/result/failure-detection.ts";
 import { hadSlowCores } from "../../bench/result/lead.ts";
@@ -31,30 +23,40 @@ import { toleranceLine } from "../series/tolerance.ts";
 /** `more` has further lines to append. */
 export const header = (runs: readonly RunResult[], more: readonly string[] = [], form: Form = "full"): string => {
   const isBrief = form === "brief";
+  const phrases = [
+    ...headerPhrases(runs).filter((one) => !isBrief || one !== spokenWorkload(runs)),
+    ...chosenWarmup(runs),
+    ...(isBrief ? costs(runs) : [...arrivalsOf(runs), seedsOf(runs)]),
+  ];
   const all = [
-    ...(isBrief ? headerPhrases(runs) : [lines(headerPhrases(runs), " · ", terminalWidth() - 2).join("\n  ")]),
+    ...(isBrief ? [`${list(distinct(runs.map(({ title }) => title)))}: ${spokenWorkload(runs)}`] : []),
+    ...lines(phrases, " · ", terminalWidth()),
     ...placementLines(runs.flatMap(placementOf)),
-    [...terms(runs), ...chosenWarmup(runs)].join(" · "),
-    ...distinct(runs.flatMap(({ chosen }) => (chosen === undefined ? [] : `chosen to fit your flags: ${chosen}`))),
+    ...(form === "verbose" ? newerTopologies(runs) : []),
+    ...chosenFlags(runs),
     ...unstretched(runs),
-    ...changedOptions(runs),
+    ...changedOptions(namedByProtocol(runs), form === "verbose"),
     ...distinct(
-      runs.filter(({ external, exec }) => external && !exec).map(({ title }) => `${title}: seen by its clients alone`),
+      runs
+        .filter(({ external, exec }) => external && !exec)
+        .map(({ title }) => `${title} is measured and checked only from its clients`),
     ),
     ...(isBrief ? [] : unlikeOptions(runs).map((line) => `options differ: ${line}`)),
     ...toleranceLine(runs),
     ...[traitorNotes, detectionNote, multicastNote, routingNotes, execNotes, generatorsNote, clientsNote].flatMap(
       (notesOf) => notesOf(namedByProtocol(runs)),
     ),
-    ...virtualTime(runs),
+    ...(isBrief ? [] : virtualTime(runs)),
     ...pairingNote(runs),
     ...more,
   ];
-  return (isBrief ? lines(all, " · ", terminalWidth()) : all).map((line) => prose(line)).join("\n");
+  return all.map((line) => prose(line)).join("\n");
 };
 
-export const changedOptions = (runs: readonly RunResult[]): string[] =>
-  optionsNote(withUnits(namedByProtocol(runs.map(withoutConflict))));
+export const chosenFlags = (runs: readonly RunResult[]): string[] =>
+  distinct(
+    runs.flatMap(({ chosen }) => (chosen === undefined ? [] : `the plan was changed to fit your flags: ${chosen}`)),
+  );
 
 /**
  * A live run with a scenario cannot wait for the compiler, the repeats of a fault warm up for different times, and a crash
@@ -82,10 +84,4 @@ const placementOf = (run: RunResult): Placement[] => {
   return topology === null && distances === undefined
     ? []
     : [{ replicas: members, spares: names.filter((site) => !members.includes(site)), clients: clientSites }];
-};
-
-/** The first line has the workload's conflict rate already. */
-const withoutConflict = (run: RunResult): RunResult => {
-  const { conflict, ...others } = run.nonDefault ?? {};
-  return conflict === run.conflictRate?.nominal ? { ...run, nonDefault: others } : run;
 };

@@ -5,6 +5,7 @@ import { doubtFor } from "../findings/reasons.ts";
 import { bounded, range } from "../findings/words.ts";
 import { distinct } from "../list.ts";
 import { p50Measure, siteP50Measure, sitesDiffer, throughputMeasure } from "../series/measures.ts";
+import { averaged } from "../series/names.ts";
 import { rankable, shownRepeats } from "../../bench/result/accidents.ts";
 import { fewestForInterval, spreadName, spreadOver } from "../series/spread.ts";
 import { leadOf } from "../../bench/result/lead.ts";
@@ -48,7 +49,7 @@ export const mediansLine = (rows: readonly (readonly RunResult[])[], form: Form 
   const counts = rows.map((runs) => shownRepeats(runs).length).filter((count) => count > 0);
   const names = distinct([Math.max(...counts), Math.min(...counts)].map(spreadName));
   const bounds = names.join(`, with fewer than ${fewestForInterval} runs `);
-  const key = form === "brief" ? `(± covers ${bounds})` : `[${bounds}]`;
+  const key = form === "brief" ? `(± is the margin that covers the ${bounds})` : `[${bounds}]`;
   return Math.max(...counts) > 1 ? [`medians of ${range(counts)} runs ${key}`] : [];
 };
 
@@ -73,7 +74,7 @@ export const relativeSpeeds = (rows: readonly (readonly RunResult[])[]): { cells
     reasons.push(`${marks.undecided} ${doubtFor(reason, one.runs).verdict}`);
     return marks.undecided + speed;
   });
-  const latency = measure.pooled ? "response p50" : "response p50 (mean of sites)";
+  const latency = measure.pooled ? "response p50" : `response p50 (${averaged(rows.flat())})`;
   const ratio = isOpen
     ? `${latency} of ${best.name} divided by that of the row`
     : `throughput as a ratio to ${best.name}`;

@@ -10,6 +10,7 @@ import {
   ratioText,
   type Relative,
   relativesOf,
+  storedVerdictText,
   verdictText,
   whyNoRatio,
 } from "../findings/paired.ts";
@@ -17,6 +18,7 @@ import type { Entry } from "../findings/points.ts";
 import { contenders, doubtOf } from "../findings/rank.ts";
 import { type Doubt, doubtFor, doubtText } from "../findings/reasons.ts";
 import { latencies, type Metric, throughput } from "../findings/metrics.ts";
+import { list } from "../findings/words.ts";
 import { distinct } from "../list.ts";
 import { table } from "./table.ts";
 import { type Form, prose } from "./terminal.ts";
@@ -40,7 +42,7 @@ export const ratios = (keys: readonly string[], points: readonly Point[], form: 
     // An interval that excludes 1 would otherwise seem to contradict its verdict.
     const isClose = rows.some((row) => pairedMeasures.some((one) => leadOver(one, row)?.reason === "slowCores"));
     return [
-      table([...keys, `÷ ${first.runs[0]!.pairing!.baseline}`, ...titles], cells, keys.length + 1),
+      table([...keys, `ratio to ${first.runs[0]!.pairing!.baseline}`, ...titles], cells, keys.length + 1),
       ...(isClose ? [`unclear: ${doubtFor("slowCores", []).verdict}`] : []),
     ];
   }
@@ -51,13 +53,13 @@ export const ratios = (keys: readonly string[], points: readonly Point[], form: 
         ...row.values,
         row.name,
         ratioText(ratioOf(measure, row)),
-        verdictText(measure, row),
+        storedVerdictText(measure, row),
         ...(showsStarts ? [`${row.samples.length} of ${row.runs.length}`] : []),
       ]),
       keys.length + 1,
     ),
   );
-  const starts = showsStarts ? "" : ` over ${first.samples.length} starts`;
+  const starts = showsStarts ? "" : ` over ${first.samples.length} repeats`;
   const title = prose(`ratios to ${first.runs[0]!.pairing!.baseline}${starts} [95 % confidence interval]`);
   return [[title, tables.join("\n\n"), ...(lacksStarts ? [prose(whyNoRatio)] : [])].join("\n")];
 };
@@ -75,7 +77,11 @@ export const whyUnranked = (points: readonly Point[], said: readonly Doubt["reas
       .flatMap(({ entries }) => doubtOf(contenders(measure, entries)) ?? [])
       .filter(({ reason }) => !said.includes(reason));
   const general = doubtsBy(throughput);
-  const ofLatency = latencies.flatMap(doubtsBy).filter(({ reason }) => general.every((one) => one.reason !== reason));
-  const all = [...general.map(doubtText), ...ofLatency.map((doubt) => `latency: ${doubtText(doubt)}`)];
-  return distinct(all).map((text) => prose(text));
+  const ofLatency = latencies
+    .flatMap((metric) => doubtsBy(metric).map((doubt) => ({ metric, doubt })))
+    .filter(({ doubt }) => general.every((one) => one.reason !== doubt.reason));
+  const named = [...Map.groupBy(ofLatency, ({ doubt }) => doubtText(doubt))].map(
+    ([text, own]) => `${list(distinct(own.map(({ metric }) => metric.measure.title.toLowerCase())))}: ${text}`,
+  );
+  return distinct([...general.map((doubt) => `throughput: ${doubtText(doubt)}`), ...named]).map((text) => prose(text));
 };

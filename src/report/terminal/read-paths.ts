@@ -1,6 +1,7 @@
 /** Shows which paths reads took, because a protocol may fall back from the one that --read-by names. */
 import { readKinds } from "../../sdk/core/read-kind.ts";
 import { readByIn, type RunResult } from "../../bench/result/result.ts";
+import { readNames } from "../series/names.ts";
 import { figure, table, whole } from "./table.ts";
 
 /** Returns a table of counts, unless all reads went through the log as they were asked to. */
@@ -25,7 +26,7 @@ export const readFallbacks = (runs: readonly RunResult[]): string[] =>
     const total = counts.reduce((sum, { reads }) => sum + reads, 0);
     const others = counts
       .filter(({ kind, reads }) => kind !== asked && reads > 0)
-      .map(({ kind, reads }) => `${whole(reads)} (${figure((100 * reads) / total)} %) went by ${kind}`);
+      .map(({ kind, reads }) => `${whole(reads)} (${figure((100 * reads) / total)} %) became ${readNames[kind]}`);
     const scope = own.length === 1 ? "" : ` in ${affected.length} of ${own.length} runs`;
-    return [`! ${own[0]!.protocol}: of ${whole(total)} ${asked} reads${scope}, ${others.join(" and ")} instead`];
+    return [`! ${own[0]!.protocol}: of ${whole(total)} ${readNames[asked]}${scope}, ${others.join(" and ")}`];
   });

@@ -51,7 +51,9 @@ const withoutOverload = (run: RunResult): RunResult => ({
 const cutShort = ({ protocol, rateOpsPerSec }: Knee, runs: readonly RunResult[]): string | null => {
   const accident = accidentsText(runs.filter((run) => run.protocol === protocol).slice(-1));
   const held = rateOpsPerSec === null ? "" : `; it sustained ${figure(rateOpsPerSec)} ops/s`;
-  return accident === "" ? null : `${protocol}: no knee, because an accident ended the ramp (${accident})${held}`;
+  return accident === ""
+    ? null
+    : `${protocol}: no maximum found, because a disturbance ended the search (${accident})${held}`;
 };
 
 /** The step that broke the rule decides what a knee means; if none did, the highest one does. */
@@ -101,15 +103,15 @@ const busiest = ({ nodes }: RunResult, role: string): string => {
 
 const kneeText = (knee: Knee): string => {
   const { protocol, rateOpsPerSec: rate, responseP99Ms: p99, brokeAtOpsPerSec: brokeAt } = knee;
-  if (rate === null) return `${protocol}: no knee: every rate that was tried failed`;
+  if (rate === null) return `${protocol}: sustained none of the rates that were tried`;
   const latency = p99 === null ? "unknown" : `${figure(p99)} ms`;
   const step = `${figure(rate)} ops/s (answered ${figure(knee.answeredOpsPerSec!)}, response p99 ${latency})`;
-  if (brokeAt === null) return `${protocol}: no knee up to ${step}`;
-  return `${protocol}: knee at ${step}; at ${figure(brokeAt)} ops/s ${knee.broke}`;
+  if (brokeAt === null) return `${protocol}: sustained every rate that was tried, up to ${step}`;
+  return `${protocol}: sustained ${step}, but not ${figure(brokeAt)} ops/s (${knee.broke})`;
 };
 
 const rules = (knees: readonly Knee[], runs: readonly RunResult[]): string[] => [
-  ...new Set(knees.map(({ rule }) => prose(`rule: ${withPooled(rule, runs)}`))),
+  ...new Set(knees.map(({ rule }) => prose(`A rate is sustained if ${withPooled(rule, runs)}.`))),
 ];
 
 /** The texts of a knee are stored, and read the same on any topology. */

@@ -14,7 +14,8 @@ import { kindColumns, kindRows } from "../../bench/result/kinds.ts";
 import { leftOpen } from "../../bench/result/liveness.ts";
 import { hasFaults } from "../../bench/result/maintenance.ts";
 import { nodeNameIn, partitionCount } from "../../bench/result/partitions.ts";
-import { otherWarnings, warnedIn } from "./brief-warnings.ts";
+import { failedTitle } from "../verdict.ts";
+import { otherWarnings, warnedIn, withAdvice } from "./brief-warnings.ts";
 import { checks } from "./checks.ts";
 import { header as headerOf } from "./header.ts";
 import {
@@ -23,6 +24,7 @@ import {
   column,
   type Column,
   fastPathColumn,
+  keyOfColumns,
   limitColumn,
   msColumn,
   pooled,
@@ -56,10 +58,14 @@ export interface Said {
 /** The answer comes last, after every reason to doubt it. */
 export const summary = (runs: Runs, said?: Said, form: Form = "full"): string =>
   [
-    headerOf(runs, mediansLine(byProtocol(runs))),
+    headerOf(runs, mediansLine(byProtocol(runs)), form),
     ...thresholds(runs),
     overview(runs),
-    ...paragraph([...alwaysFast(runs), ...lateCommits(runs)]),
+    ...paragraph([
+      ...[keyOfOverview(runs), ...keyOfColumns(runs)].map((note) => prose(note)),
+      ...alwaysFast(runs),
+      ...lateCommits(runs),
+    ]),
     ...protocolRatios(runs, "full", said),
     ...transactions(runs),
     ...byOperation(runs),
@@ -157,6 +163,15 @@ const overview = (runs: Runs): string => {
   return relative === null ? shown : `${shown}\n${prose(relative.note)}`;
 };
 
+const keyOfOverview = (runs: Runs): string =>
+  [
+    "response is the latency at the client, and commit and execute are that at its replica",
+    ...(runs.some(({ paths }) => paths) ? ["reqs/cmd is the median batch size"] : []),
+    ...(runs.some(({ cpuMicrosPerOperation: cpu }) => cpu)
+      ? ["CPU/op is for all replicas, and busiest for the busiest one"]
+      : []),
+  ].join("; ");
+
 export const alwaysFast = (runs: Runs): string[] => fastPathNotes(namedByProtocol(runs)).map((note) => prose(note));
 
 /** Explains a commit latency above the response latency, which otherwise looks like a bug. */
@@ -221,12 +236,12 @@ const openLoop = (runs: Runs): string[] => {
 };
 
 /** Shows the median response per site, if sites differ, beside the round trip to the nearest majority. */
-export const bySite = (runs: Runs): string[] => {
+export const bySite = (runs: Runs, title = "response p50, ms", floor = "nearest majority"): string[] => {
   const sites = runs[0]!.sites;
   if (sites.every(({ floorMs }) => floorMs === null || floorMs === sites[0]!.floorMs)) return [];
-  const floors = ["nearest majority", ...sites.map(({ floorMs }) => (floorMs === null ? "–" : figure(floorMs)))];
+  const floors = [floor, ...sites.map(({ floorMs }) => (floorMs === null ? "–" : figure(floorMs)))];
   const columns = sites.map(({ site }, index) => column(site, latencyOf("response", "p50", index)));
-  return [medianTable("response p50, ms", runs, columns, [floors])];
+  return [medianTable(title, runs, columns, [floors])];
 };
 
 /** Shows how exactly live links reproduced the topology's delays. */
@@ -261,7 +276,7 @@ export const warnings = (runs: Runs): string[] => {
     const isEverywhere =
       runs.some(({ repeat }) => repeat > 0) && runs.every((one) => [first!, ...others].some(({ run }) => run === one));
     const also = others.length === 0 ? "" : `; also in ${isEverywhere ? "all other runs" : names.join(", ")}`;
-    return prose(`! ${labelOf(first!.run, runs)}: ${first!.detail}${also}`);
+    return withAdvice(first!.run, first!.rule, `${labelOf(first!.run, runs)}: ${first!.detail}${also}`);
   });
   lines.push(...otherWarnings(runs));
   return paragraph(lines);
@@ -325,7 +340,7 @@ export const violations = (runs: Runs): string[] =>
       failure(
         [
           labelOf(run, runs),
-          ...run.violations.map(({ check, detail }) => `  ${check}: ${detail}`),
+          ...run.violations.map(({ check, detail }) => `  ${failedTitle(check)}: ${detail}`),
           `  replay: ${run.replay}`,
         ].join("\n"),
       ),

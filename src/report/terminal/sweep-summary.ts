@@ -4,10 +4,10 @@ import { explanations } from "../explanation/terminal.ts";
 import { predictionText } from "../prediction/terminal.ts";
 import { operationMeasures, outageMeasureOf } from "../series/measures.ts";
 import { comparedKeys, sweepCells } from "../series/sweep.ts";
-import { checksThat, checkTitle, isConclusive } from "../verdict.ts";
+import { checksThat, storedCheckTitle, isConclusive } from "../verdict.ts";
 import { answerScreen, answersOf } from "./answer.ts";
 import { briefViolations } from "./brief-verdict.ts";
-import { otherWarnings, warnedIn } from "./brief-warnings.ts";
+import { otherWarnings, warnedIn, withAdvice } from "./brief-warnings.ts";
 import { reasons } from "./checks.ts";
 import { header as headerOf } from "./header.ts";
 import {
@@ -16,6 +16,7 @@ import {
   column,
   type Column,
   fastPathColumn,
+  keyOfColumns,
   limitColumn,
   pooled,
   responseColumns,
@@ -80,8 +81,9 @@ const allTables = (result: ResultFile, form: Form): string[] => {
     entries: own.map(({ runs, code }) => ({ name: nameOf(runs[0]!) + (code && ` at ${code}`), runs })),
   }));
   return [
-    headerOf(result.runs, mediansLine(rows)),
+    headerOf(result.runs, mediansLine(rows), form),
     shown,
+    ...paragraph(keyOfColumns(result.runs).map((note) => prose(note))),
     ...ratios(keys, points),
     ...whyUnranked(points, answersOf(result).some(({ isUnranked }) => isUnranked) ? ["singleRun"] : []),
     ...paragraph(reasons(result.runs)),
@@ -98,7 +100,11 @@ export const sweepWarnings = (runs: readonly RunResult[]): string[] => {
     const at = Object.entries(run.varied ?? {})
       .map(([key, value]) => ` ${key}=${typedText(value, unitOf(key))}`)
       .join("");
-    return prose(`! ${rule}: ${group.length} of ${runs.length} runs, first ${run.protocol}${at}: ${detail}`);
+    return withAdvice(
+      run,
+      rule,
+      `in ${group.length} of ${runs.length} runs, for example ${run.protocol}${at}: ${detail}`,
+    );
   });
   return paragraph([...lines, ...otherWarnings(runs)]);
 };
@@ -110,7 +116,7 @@ const verdict = (runs: readonly RunResult[]): string => {
       .filter(({ held }) => !held)
       .map(({ threshold, measured }) => threshold + (measured === null ? ` (${whyUnknown(run, threshold)})` : "")),
   );
-  const broken = [...checksThat("failed", runs).map(checkTitle), ...new Set(missed)];
+  const broken = [...checksThat("failed", runs).map(storedCheckTitle), ...new Set(missed)];
   if (broken.length > 0) return `✗ ${broken.join(", ")}`;
   return runs.every(isConclusive) ? "✓" : "?";
 };

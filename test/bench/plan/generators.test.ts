@@ -29,10 +29,10 @@ test.each([
   [2, { set: ["generators=8"] }, "use --replica-cpu auto"],
   [64, {}, "use --replica-cpu 0.5 or --set generators"],
   [2, { transport: "tcp", "replica-cpu": "0.1", clients: "1" }, "use --replica-cpu 0.05"],
-  [2, { transport: "tcp", "replica-cpu": "0.01", clients: "1" }, "add more with --cluster"],
+  [2, { transport: "tcp", "replica-cpu": "0.01", clients: "1" }, "use --cluster with more load generators"],
 ])("on %i cores with %j, a busy generator advises %s", async (cores, flags, expected) => {
   const plan = await planWith(flags);
   const generatorRemedies = generatorRemediesOf(plan, runsOf(plan)[0], cores);
   const warning = { rule: "generator", flags: rules.generator.flags({ generatorRemedies }) };
-  expect(rules.generator.advice({ warnings: [warning] }).split("; ")[1]).toBe(expected);
+  expect(rules.generator.advice({ warnings: [warning] })[1]).toBe(expected);
 });

@@ -47,7 +47,7 @@ test("each built-in topology is made up, or has an age that a header shows", () 
   const names = topologyNames();
   expect(names.filter((name) => madeUp.test(name) === (ageOf(name) !== undefined))).toEqual([]);
   expect(names).toEqual(expect.arrayContaining(names.flatMap((name) => ageOf(name)?.newer ?? [])));
-  expect(header([{ ...run(0), topology: `${aws}@us-east-1` }])).toMatch(/2020, newer in aws-33/);
+  expect(header([{ ...run(0), topology: `${aws}@us-east-1` }], [], "verbose")).toMatch(/measured in 2020[^]*aws-33/);
   expect(header([{ ...run(0), topology: "aws-33" }])).toMatch(/unknown year/);
   expect(header([{ ...run(0), topology: aws, distances: "of a file" }])).not.toMatch(/newer/);
 });

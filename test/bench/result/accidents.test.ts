@@ -84,7 +84,9 @@ describe.each(accidentKinds)("%s", (kind) => {
     const [point] = compareResults(own, others).points;
     expect([point.repeats, point.accidents, Math.round(point.metrics[0].a)]).toEqual([[1, 2], [1, 0], 12_345]);
     const [{ answer, figures, tables, setting }] = sectionsOf(sourceOf(resultOf(...own, ...others)));
-    expect(pageOf(sourceOf(resultOf(...own, ...others)))).toContain(`Accident: ${name}`);
+    expect(pageOf(sourceOf(resultOf(...own, ...others)))).toMatch(
+      new RegExp(`notice bad">[^<]*not ranked[^]*<td>${name}`),
+    );
     const inPaper = [answer.parts.map(({ table }) => table), textsIn(answer), aboutSetting(setting)];
     for (const text of [inPaper, ...figures, ...tables.map(markdownOf)].map((one) => JSON.stringify(one))) {
       expect(text).toContain(name);
@@ -101,7 +103,7 @@ describe.each(accidentKinds)("%s", (kind) => {
     const { cells } = answer.parts[0].table;
     expect(cells[1].map((cell) => cell.startsWith("*"))).toEqual([false, true, false, true]);
     expect(cells.find(([row]) => row === "Protocol B")[2]).toBe("–");
-    expect(sweepSummary(result, "brief")).toContain("! protocol-1 at clients=2: ");
+    expect(sweepSummary(result, "brief")).toMatch(/\(protocol-1\s+at\s+clients=2\)/);
     const figure = JSON.stringify(figures.find((one) => one.name === "throughput-by-clients"));
     expect(figure).toContain(`${name}, so ${hasNumbers ? "not ranked" : "left out"}: Protocol B at clients=2`);
     expect([figure.includes(":777777"), figure.includes("datum.accident")]).toEqual([hasNumbers, hasNumbers]);
@@ -118,7 +120,7 @@ describe.each(accidentKinds)("%s", (kind) => {
 
   test("a result without another run still has a report", () => {
     const only = live(0, had(kind));
-    expect(pageOf(sourceOf(resultOf(only)))).toContain(`Accident: ${name}`);
+    expect(pageOf(sourceOf(resultOf(only)))).toMatch(new RegExp(`notice bad">[^<]*not ranked[^]*<td>${name}`));
     expect(figuresOf(sourceOf(resultOf(only))).length > 0).toBe(hasNumbers);
     expect(summary([only])).not.toMatch(/NaN|undefined/);
     expect(compareResults([only], [live(0)]).points).toMatchObject([

@@ -15,10 +15,10 @@ const told = (checks: string, changes: Partial<RunResult> = {}): string[] => {
 const warning = (rule: "history" | "lagging"): Partial<RunResult> => ({ warnings: [{ rule, detail: "" }] });
 
 test.each<readonly [string, string, Partial<RunResult>, readonly string[]]>([
-  ["no history was asked for", "linearizable", {}, ["? linearizable: --history"]],
+  ["no history was asked for", "linearizable", {}, ["? linearizable: needs --history"]],
   ["a history was too hard", "linearizable", warning("history"), ["? linearizable: not decided"]],
   ["a yardstick", "ledger leaders", {}, ["– ledger: no order promised", "– leaders: no leader"]],
-  ["real time", "invariants", { simulated: false }, ["? invariants: simulator only"]],
+  ["real time", "invariants", { simulated: false }, ["? invariants: needs --transport sim"]],
   ["a cluster that elected before", "leaders", { simulated: false }, ["? leaders: any election was before this run"]],
   ["nothing was answered", "leaders", { completed: 0 }, ["? leaders: no reply in the measured time"]],
   ["a replica at work", "converged", warning("lagging"), ["? converged: a replica was still at work"]],

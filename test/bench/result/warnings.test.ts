@@ -7,7 +7,7 @@ import { lacksReplies } from "../../../src/bench/result/silence.ts";
 import { warningsOf } from "../../../src/bench/result/warnings.ts";
 import type { OpenLoopResult, RunResult } from "../../../src/bench/result/result.ts";
 import { noLatency, run } from "../../report/fixture.ts";
-import { caveatsOf } from "../../../src/bench/result/caveats.ts";
+import { caveatsOf, storedCaveatsOf } from "../../../src/bench/result/caveats.ts";
 import { kindRows } from "../../../src/bench/result/kinds.ts";
 import { briefWarnings } from "../../../src/report/terminal/brief-warnings.ts";
 import { whyUnknown } from "../../../src/report/terminal/summary.ts";
@@ -200,7 +200,12 @@ describe("warnings", () => {
 /** Returns the full and the brief text of a run's warnings. */
 const textsOf = (changes: Partial<RunResult>): string[] => {
   const warnings = warningsOf({ profiled: false, undecided: null, lagging: false, ...run(0, changes) });
-  return [warnings.map(({ detail }) => detail).join(), briefWarnings([run(0, { ...changes, warnings })]).join()];
+  return [
+    warnings.map(({ detail }) => detail).join(),
+    briefWarnings([run(0, { ...changes, warnings })])
+      .join()
+      .toLowerCase(),
+  ];
 };
 
 test("requests that an outage dropped are not blamed on overload", () => {
@@ -225,6 +230,11 @@ test.each([
       expect(text).toContain(advice);
   },
 );
+
+test("a run without replies whose check failed gets no advice on timeouts", () => {
+  for (const text of textsOf({ completed: 0, violations: [{ check: "invariants", detail: "" }] }))
+    expect(text).toMatch(/^(?!.*timeout).*failed check/);
+});
 
 test("a run that ended before its first request needs more time, whatever its round trips", () => {
   const sites = run(0).sites.map((site) => ({ ...site, floorMs: 0.2 }));
@@ -292,7 +302,7 @@ test.each(["newer", "constructor"])("the unknown rule %s is shown by its name", 
   const runs = [run(0, { warnings: [{ rule: rule as "late", detail: "" }] })];
   expect([...caveatsOf([{ name: "a", runs }]), ...briefWarnings(runs)]).toEqual([
     `warning "${rule}"`,
-    `! warning "${rule}"`,
+    expect.stringContaining(`warning "${rule}"`),
   ]);
 });
 
@@ -304,7 +314,7 @@ test.each([
   ["clients at fixed sites", { clientSites: ["A"] }, []],
 ])("the caveat about the clients of a sweep over replicas: %s", (_, changes, notes) => {
   const runs = [9, 3].map((replicas) => run(0, { ...changes, replicas, clientsPerSite: 10 }));
-  expect(caveatsOf([{ name: "a", runs }])).toEqual(notes);
+  expect(storedCaveatsOf([{ name: "a", runs }])).toEqual(notes);
 });
 
 test("clients that only one run places itself are not said to move with the replicas", () => {

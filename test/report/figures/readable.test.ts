@@ -32,7 +32,7 @@ test.each([
   ["clients", [1, 4, 64], "log", "clients per site, log scale"],
   ["epsilon", [0, 4, 7], "linear", "clock uncertainty (ms)"],
 ])("the axis of %s over %j is %s, and says so", (key, xs, type, title) => {
-  expect(numericAxis(key, xs)).toMatchObject({ scale: { type }, axis: { title } });
+  expect(numericAxis(key, xs, [])).toMatchObject({ scale: { type }, axis: { title } });
 });
 
 const placed = (line, ...ys) => ys.map((y, i) => ({ panel: "", line, x: 50 * i, y }));

@@ -119,7 +119,7 @@ test(
     const captions = [...files].filter(([file]) => /-caption|table-/.test(file));
     expect(captions.length).toBeGreaterThan(5);
     for (const [, text] of captions)
-      for (const caveat of ["Simulated", "noisy", "not saturated", "failed checks: ledger", "incomplete"])
+      for (const caveat of ["Simulated", "other programs", "not saturated", "failed checks: same order", "incomplete"])
         expect(text).toContain(caveat);
     expect(await rendered("throughput")).toEqual(files);
 

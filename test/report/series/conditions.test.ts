@@ -30,7 +30,7 @@ test.each([
     );
     for (const text of [header(runs), JSON.stringify(figuresOf(sourceOf(resultOf(...runs))))]) {
       expect(text).toContain("5 replicas");
-      expect(text.includes("leader A")).toBe(isNamed);
+      expect(text.includes("leader at A")).toBe(isNamed);
     }
   },
 );

@@ -20,6 +20,6 @@ test.each([
 });
 
 test("what it is, in words", () => {
-  expect(spreadName(5)).toBe("smallest to largest");
+  expect(spreadName(5)).toBe("range of the runs");
   expect(spreadName(6)).toBe("95 % confidence interval of the median");
 });

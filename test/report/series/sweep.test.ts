@@ -98,7 +98,9 @@ describe("figures of a sweep", () => {
     const [figure] = figuresOf(
       sourceOf({ ...resultOf(...runs), sweep: { vary: [{ key: "topology", values: ["one", "two"] }] } }, []),
     );
-    expect(figure!.spec.description).toMatch(/topology one or topology two.*one or two workload.*1 s.* or 2 s/);
+    expect(figure!.spec.description).toMatch(
+      /topology one or .*topology two.*workload one .*or workload two.*1 s.* or 2 s/,
+    );
   });
 
   test("words, and replicas beside them, make bars", () => {
@@ -146,7 +148,7 @@ describe("figures of a sweep", () => {
   test("seeds are repeats: medians with bounds, and what those are", () => {
     const { spec } = figuresOf(sourceOf(swept([conflict], byConflict, 3), []))[1]!;
     expect(pointsIn(spec)[0]).toMatchObject({ median: 2000, low: 1000, high: 3000 });
-    expect(JSON.stringify(spec)).toContain("bars: smallest to largest");
+    expect(JSON.stringify(spec)).toContain("bars: range of the runs");
     expect(JSON.stringify(spec)).toContain("median of 3 runs");
   });
 

@@ -33,7 +33,7 @@ test("rows by what is varied, in its order, each with all protocols", () => {
 
 test("sites, the floor first", () => {
   const sites = sectionsOf(sourceOf(world, []))[0]!.tables[1]!;
-  expect(sites.rows.map((row) => row[0]!.text)).toEqual([
+  expect(sites.rows.map((row) => row[0]!.values[0])).toEqual([
     "floor: nearest majority",
     "Protocol A",
     "Protocol B",
@@ -47,7 +47,7 @@ test("of several verdicts the worst, and how many there are of it", () => {
   const broken = { ...run(0).checks, ledger: false, converged: "unknown" } as const;
   const table = verdictTable([run(0), run(0, { checks: broken, repeat: 1 }), run(1)]);
   const cell = (row: number, check: string) =>
-    table.rows[row]![table.columns.findIndex(({ title }) => title === check)]!.text;
+    table.rows[row]![table.columns.findIndex(({ csv }) => csv[0] === check)]!.text;
   expect([cell(0, "ledger"), cell(0, "converged"), cell(0, "durable"), cell(1, "ledger")]).toEqual([
     "✗ 1",
     "? 1",

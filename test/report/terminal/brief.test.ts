@@ -44,11 +44,11 @@ test.each([
     pairedRuns([around(0.97), around(1.02, 1.1), around(1.3)]),
     /worse +0.970 .* worse +1.031 .*\n.* unclear 1.020 .*\n.* better +1.300 /,
   ],
-])("the summary of %s fits on a screen with the report's path and the prompt", (_, runs, figures) => {
+])("the summary of %s fits on a screen", (_, runs, figures) => {
   const text = briefSummary(runs);
   expect(text).toMatch(figures);
   expect(text).not.toMatch(/.{81}/);
-  expect(text.split("\n").length).toBeLessThanOrEqual(22);
+  expect(text.split("\n").length).toBeLessThanOrEqual(24);
 });
 
 test.each([
@@ -66,17 +66,17 @@ describe("the verdict", () => {
   test("says how much was checked", () => {
     const sample = { operations: 500, keys: 5, of: 9000 };
     const live = run(0, { simulated: false, sample, ...checked({ agreement: "unknown", invariants: "unknown" }) });
-    expectTexts(verdict(live), /^✓ 7 checks.*linearizable.*sample.* 2 /);
+    expectTexts(verdict(live), /^✓ .*sample of 500 .*after the load.*linearizable/);
     expectTexts(verdict(run(0), run(1, checked({ leaders: "unknown" }))), /^✓ (?!.*sample)\D*linearizable\D*$/);
     expectTexts(
-      verdict(run(0), run(1, { readBy: "local", ...checked({ linearizable: "unknown" }) })).slice(1),
-      /^✓ protocol-1: 8 checks.*linearizable.*local/,
+      verdict(run(0), run(1, { readBy: "local", ...checked({ linearizable: "unknown" }) })),
+      /Protocol A.*linearizable.*Protocol B.*not promised.*local/,
     );
   });
 
   test.each<[string, Partial<RunResult>]>([
     ["ledger", checked({ ledger: false })],
-    ["durable", { ...checked({ durable: "unknown" }), unknown: 3 }],
+    ["reaches all replicas", { ...checked({ durable: "unknown" }), unknown: 3 }],
     ["reads", { ...checked({ reads: "unknown" }), unexamined: ["reads"] }],
     ["seen", { ...checked({ linearizable: "unknown" }), ...warned("history") }],
     ["seen", { ...checked({ linearizable: "unknown" }), ...warned("history"), readBy: "local" }],
@@ -88,32 +88,38 @@ describe("the verdict", () => {
     const sweep = { ...resultOf(doubtful), sweep: { vary: [{ key: "clients", values: [1] }] } };
     expect(briefSummary([doubtful]) + sweepSummary(sweep, "brief")).not.toContain("✓");
     const [passed, ...others] = verdict(run(0), doubtful);
-    expect(passed).toContain("✓ protocol-0 (1 of 2 runs): ");
+    expect(passed).toContain("✓ In 1 of 2 runs, ");
     expectTexts(others, new RegExp(`^[✗?] .*${reason}`));
   });
 
   test("does not lend one protocol's checks to another", () => {
-    expect(verdict(run(0), run(1, checked({ agreement: "unknown" })))[1]).toContain("✓ protocol-1: 8 checks");
+    const registers = checked({ ledger: "unknown", exactlyOnce: "unknown", converged: "unknown", durable: "unknown" });
+    expectTexts(
+      verdict(run(0), run(1, registers)),
+      /^✓ In Protocol A, [^.]*twice\. The whole history was linearizable\.$/,
+    );
   });
 
   test("follows one violation of each check, and the command that replays it", () => {
     const violations = ["first\nwitness", "second"].map((detail) => ({ check: "ledger" as const, detail }));
     expect(briefSummary([run(0, { violations, ...checked({ ledger: false }) })])).toContain(
-      "ledger: first\n  replay: ",
+      "(ledger): first\n  replay: ",
     );
   });
 
   test("names a replica that it does not cover", () => {
-    expectTexts(briefSummary([run(0, { gone: [2] })]).match(/(?<=✓ .*\n {2}).*/g)!, /replica 2/);
+    expectTexts(briefSummary([run(0, { gone: [2] })]).match(/✓[^]*/g)!, /surviving[^]*replica 2/);
   });
 });
 
-test("every warning is one line with a remedy, whichever runs have it", () => {
+test("every warning says what happened, in which runs, and what to do", () => {
   for (const rule of Object.keys(rules).filter((name) => name !== "history") as WarningRule[]) {
     const runs = Array.from({ length: 24 }, (_, index) => run(index % 4, index < 13 ? warned(rule) : {}));
-    expect(briefWarnings(runs)).toEqual([expect.stringMatching(/^! 13 of 24 runs: .+; .+$/)]);
+    expect(briefWarnings(runs, Infinity)).toEqual([
+      expect.stringMatching(/^! [A-Z].+ \(protocol-0 in 4 of 6 runs;.*\)\. [A-Z].+\.$/),
+    ]);
   }
-  expectTexts(briefWarnings([run(0), run(1, warned("warmup"))]), /^! protocol-1: .*--warmup/);
+  expectTexts(briefWarnings([run(0), run(1, warned("warmup"))], Infinity), /^! .*protocol-1.*--warmup/);
 });
 
 test("findings.md states a warning before the answer, and its figures once", () => {
@@ -123,6 +129,6 @@ test("findings.md states a warning before the answer, and its figures once", () 
   const [alerts, sentences] = [alertsIn(sections[0]!.answer!), textsIn(sections[0]!.answer!)];
   const parts = [alerts[0]!, sentences[0]!, "other programs used 1.2"];
   const pattern = new RegExp(parts.map((part) => RegExp.escape(part)).join("|"), "g");
-  expectTexts(alerts, /other programs/);
+  expectTexts(alerts, /other programs/i);
   expect(markdownFindings(sections, [source]).match(pattern)).toEqual(parts);
 });

@@ -20,9 +20,9 @@ test("checks that held in all runs are one line, and what was not checked has it
   );
   expectTexts(
     lines.filter((line) => /^[✓✗?–]/.test(line)),
-    /^✓ reads, ledger, converged, exactly once, durable, leaders$/,
-    /^\? .*linearizable.*--history.*agreement, invariants/,
-    /^– .*leaders.*protocol-0/,
+    /^✓ (?!.*linearizable)([^,]+, ){5}one leader per term$/,
+    /^\? .*linearizable.*--history.*one decision.*assertions/,
+    /^– .*one leader.*protocol-0/,
   );
 });
 
@@ -38,7 +38,7 @@ test("a check in which runs differ is a column", () => {
   ]);
   expectTexts(
     lines.filter((line) => /^(\?|protocol-0:) /.test(line)),
-    /durable.*protocol-0/,
+    /reaches all replicas.*protocol-0/,
     /^protocol-0: 3 requests/,
   );
 });
@@ -53,18 +53,18 @@ test("a check that is broken in all runs is a line, red where colours are wanted
   vi.stubEnv("NO_COLOR", "1");
   const plain = summary([broken]);
   vi.unstubAllEnvs();
-  expect(coloured).toContain("\u001b[31m✗ ledger\u001b[39m\n");
-  expect(plain).toContain("\n✗ ledger\n");
+  expect(coloured).toContain("\u001b[31m✗ checks failed: same order (ledger)\u001b[39m\n");
+  expect(plain).toContain("\n✗ checks failed: same order (ledger)\n");
   expect(plain).not.toContain("\u001b");
 });
 
 test("CPU time has columns where it was measured", () => {
   const cpu = { cpuMicrosPerOperation: { busiest: 1.25, replicas: 2.5 } };
-  expect(linesOf(run(0, cpu), run(1)).filter((line) => /CPU|µs/.test(line))).toEqual([
+  expect(linesOf(run(0, cpu), run(1)).filter((line) => /^protocol.*(CPU|µs)/.test(line))).toEqual([
     expect.stringMatching(/ CPU\/op +busiest$/),
     expect.stringMatching(/^protocol-0 .* 2\.50 µs +1\.25 µs$/),
   ]);
-  expect(summary([run(0)])).not.toContain("CPU");
+  expect(summary([run(0)])).not.toContain("CPU/op");
 });
 
 test("after a scenario stand the first reply, and throughput before and after", () => {
@@ -154,8 +154,9 @@ test("a change of members has a row: how long it took, and what that cost", () =
 test("a warning that several runs have is told once", () => {
   const noisy = { warnings: [{ rule: "machine", detail: "noisy: other programs" }] } as const;
   expectTexts(
-    linesOf(run(0, noisy), run(1), run(2, noisy)).filter((line) => line.startsWith("!")),
-    /^! protocol-0: noisy: other programs\D*protocol-2$/,
+    linesOf(run(0, noisy), run(1), run(2, noisy)).filter((line) => /other programs/i.test(line)),
+    /^! /,
+    /protocol-0: noisy: other programs\D*protocol-2$/,
   );
 });
 
@@ -165,7 +166,7 @@ const repeated = (protocol: number, ...throughputs: number[]): RunResult[] =>
 test("repeats are one row, with the median, its range and the speed relative to the fastest protocol", () => {
   const lines = linesOf(...repeated(0, 100, 400, 110), ...repeated(1, 500, 440, 430), ...repeated(2, 431, 396, 300));
   expectTexts(
-    lines.filter((line) => line.includes("median")),
+    lines.filter((line) => line.includes("medians")),
     /3 runs/,
   );
   const from = lines.findIndex((line) => line.startsWith("protocol "));

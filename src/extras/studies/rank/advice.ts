@@ -1,4 +1,5 @@
 /** Writes the advice below a ranking: the preferred choice, the most useful alternative, and what losing a region costs them. */
+import { averaged } from "../../../report/series/names.ts";
 import type { ThresholdVerdict } from "../../../bench/result/result.ts";
 import { missingSites } from "../../../report/findings/verdict.ts";
 import { amount, list } from "../../../report/findings/words.ts";
@@ -54,7 +55,7 @@ function sentenceFor({ group, reason }: Recommendation, best: Group, wording: Wo
   const price = row.toleratedFailures === best.row.toleratedFailures ? "" : tolerating(group);
   switch (reason) {
     case "fastest": {
-      const measure = wording.by === "mean" ? "mean latency, averaged over sites" : "p99 at the worst site";
+      const measure = wording.by === "mean" ? `mean latency (${averaged([])})` : "p99 at the worst site";
       return `${row.thresholds ? "To meet the target with" : "For"} the lowest ${measure}, choose ${inFull(group, wording)}.`;
     }
     case "targetAfterLoss": {

@@ -11,7 +11,8 @@ import { ageText } from "../../../bench/result/topology-age.ts";
 import type { Plan } from "../../../bench/plan/planned.ts";
 import { virtualTime } from "../../../report/series/simulated.ts";
 import { plural } from "../../../report/text.ts";
-import { limitCell, limitTitle } from "../../../report/terminal/columns.ts";
+import { averaged } from "../../../report/series/names.ts";
+import { limitCell, limitText, limitTitle } from "../../../report/terminal/columns.ts";
 import { placementLines } from "../../../report/terminal/placement.ts";
 import { adviceOn, inList, regionsIn } from "./advice.ts";
 import { differClearly, disagrees, groupsOf, targetCell, type Group } from "./groups.ts";
@@ -161,7 +162,7 @@ const legend = (groups: readonly Group[], { by }: Ranking): string[] => {
     .map(({ row, place, protocols }) => `${figure(row.theory.mean)} ms for row ${place} (${protocols.join(", ")})`);
   return [
     "times are in ms; f: the number of replicas that may fail",
-    `mean: mean latency, averaged over sites${p99}`,
+    `mean: mean latency (${averaged([])})${p99}`,
     "slowest: mean latency at the slowest site",
     ...(hasRuns(groups) && groups.some(({ row }) => !row.wasSimulated)
       ? ["a row with parentheses is estimated from the round trips, not simulated"]
@@ -217,7 +218,9 @@ const tableOf = (
   const mean = (group: Group): string => (hasNoReply(group.row) ? "no reply" : marked("mean")(group));
   const leader = ({ leaders, row }: Group): string =>
     leaders.length === 0 ? "none" : leaders.length === row.placement.length ? "any" : listed(leaders);
-  const limit = ({ row }: Group): string => limitCell(results.filter(({ replay }) => replay === row.replay)) || "–";
+  const isPipe = terminalWidth() === Infinity;
+  const limit = ({ row }: Group): string =>
+    (isPipe ? limitCell : limitText)(results.filter(({ replay }) => replay === row.replay)) || "–";
   const hasReads = groups.some(({ row }) => row.theory.read !== null || row.readBy !== "log");
   const isSplit = groups.some(({ figures }) => differClearly(figures.read, figures.write));
   const columns: readonly (readonly [title: string, isShown: boolean, cell: (group: Group) => string])[] = [
@@ -234,7 +237,11 @@ const tableOf = (
     ["slowest", true, latency("slowest")],
     ["meets", thresholds.length > 0, ({ row }) => (row.wasSimulated ? targetCell(row) : "–")],
     // Closed forms assume that only latency limits a run, so the column appears where that does not hold.
-    [limitTitle, results.some((result) => !result.scenario && result.limit && result.limit.by !== "latency"), limit],
+    [
+      isPipe ? limitTitle : "bottleneck",
+      results.some((result) => !result.scenario && result.limit && result.limit.by !== "latency"),
+      limit,
+    ],
   ];
   const shown = columns.filter(([, isShown]) => isShown);
   return table(

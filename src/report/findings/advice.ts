@@ -1,0 +1,22 @@
+/** Words the warnings of runs for people: what happened, in which runs, and what to do. */
+import { type NamedRuns, scopeOf } from "../../bench/result/caveats.ts";
+import type { RunResult } from "../../bench/result/result.ts";
+import { adviceFor } from "../../bench/result/warnings.ts";
+import { capitalized } from "./words.ts";
+
+/** Returns one text for each distinct warning among the rules that `rulesOf` gives for each run. */
+export function adviceOn(series: readonly NamedRuns[], rulesOf: (run: RunResult) => readonly string[]): string[] {
+  const runs = series.flatMap((one) => one.runs);
+  const all = runs.flatMap((run) =>
+    rulesOf(run).flatMap((rule) => {
+      const advice = adviceFor(rule, run);
+      return advice === undefined ? [] : { run, advice };
+    }),
+  );
+  return [...Map.groupBy(all, ({ advice }) => advice.join()).values()].map((own) => {
+    const [problem, remedy] = own[0]!.advice;
+    const affected = new Set(own.map(({ run }) => run));
+    const scope = affected.size === runs.length ? "" : ` (${scopeOf(series, (run) => affected.has(run), "protocols")})`;
+    return `${capitalized(problem)}${scope}. ${capitalized(remedy)}.`;
+  });
+}

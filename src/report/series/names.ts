@@ -1,0 +1,53 @@
+/** The names that people read for things that JSON and CSV store under short keys. */
+import { lan } from "../../bench/plan/flags.ts";
+import type { Limit, RunResult } from "../../bench/result/result.ts";
+import type { ReadKind } from "../../sdk/core/read-kind.ts";
+
+export const transportNames: Readonly<Record<string, string>> = {
+  sim: "simulated",
+  inproc: "in threads",
+  tcp: "over TCP",
+};
+
+export const durabilityNames: Readonly<Record<string, string>> = {
+  none: "in memory",
+  wal: "log written without fsync",
+  fsync: "log written with fsync",
+};
+
+export const readNames: Readonly<Record<ReadKind, string>> = {
+  log: "reads through the log",
+  index: "ReadIndex reads",
+  lease: "lease reads",
+  quorum: "quorum reads",
+  local: "local reads (which may be stale)",
+  snapshot: "snapshot reads",
+};
+
+export const limitNames: Readonly<Record<Limit["by"], string>> = {
+  generator: "limited by the load generator",
+  replica: "limited by a replica's CPU",
+  disk: "limited by the disk",
+  network: "limited by the network's bandwidth",
+  latency: "not saturated",
+  unknown: "no clear bottleneck",
+};
+
+export const tooClose = "too close to call";
+
+/** Returns false if all nodes were in one place, so that a reader knows of no sites. */
+export const hasSites = ({ topology, clientSites }: RunResult): boolean =>
+  clientSites !== undefined || (topology !== null && topology !== lan);
+
+/** Returns what a group of clients belongs to in these runs. */
+export const placeIn = (runs: readonly RunResult[]): "site" | "replica" =>
+  runs.length > 0 && !runs.some(hasSites) ? "replica" : "site";
+
+/** Qualifies a latency in which each site has the same weight. */
+export const averaged = (runs: readonly RunResult[]): string => `averaged over ${placeIn(runs)}s`;
+
+/** Returns the round trip in ms between any two sites of a stored topology `even-Nms`. */
+export function evenRttIn(topology: string): number | undefined {
+  const [, ms] = /^even-([\d.]+)ms$/.exec(topology) ?? [];
+  return ms === undefined ? undefined : Number(ms);
+}
