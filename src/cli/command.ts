@@ -3,6 +3,7 @@ import * as Args from "@oclif/core/args";
 import { Command as OclifCommand } from "@oclif/core/command";
 import { CLIError } from "@oclif/core/errors";
 import { UsageError } from "../sdk/core/errors.ts";
+import { wrapped } from "./errors.ts";
 
 /** Declares an argument. By default oclif would read an omitted one from standard input, which may be that of a script. */
 export const argument = Args.custom({ ignoreStdin: true });
@@ -21,7 +22,7 @@ export abstract class Command extends OclifCommand {
 
   /** Writes to stderr even with `--json`. */
   override logToStderr(message: string): void {
-    process.stderr.write(`${message}\n`);
+    process.stderr.write(`${wrapped(message)}\n`);
   }
 
   protected override logJson(json: unknown): void {
@@ -32,10 +33,11 @@ export abstract class Command extends OclifCommand {
 
   /** Rethrows errors for `main` to report. oclif would print them as part of the JSON. */
   protected override async catch(error: Error): Promise<never> {
+    if (error instanceof UsageError) throw await this.#explained(error);
     if (!(error instanceof CLIError)) throw error;
     // oclif does not export the classes of these errors.
     const { flags, args } = error as { flags?: readonly string[]; args?: readonly unknown[] };
-    if (flags !== undefined) throw await this.#unknownFlag(flags.map((flag) => flag.replace(/=.*$/s, "")));
+    if (flags !== undefined) throw await this.#unknownFlag(flags[0]!.replace(/=.*$/s, ""));
     if (args === undefined) throw error;
     const words = args.filter((arg) => typeof arg === "string");
     throw words.length > 0 ? await this.#unexpected(words) : this.#missing();
@@ -46,14 +48,17 @@ export abstract class Command extends OclifCommand {
     return { ...flags, ...(enableJsonFlag && { json: { type: "boolean" } }), help: { type: "boolean" } };
   }
 
-  async #unknownFlag(typed: readonly string[]): Promise<UsageError> {
-    const hint = await (await import("./hints.ts")).flagHint(typed[0]!, this.#flags, this.argv);
-    const names = Object.keys(this.#flags).map((name) => `--${name}`);
-    return new UsageError(
-      hint === ""
-        ? `no flag ${typed.join(", ")}: ${this.id} takes ${names.sort().join(", ")}`
-        : `no flag ${typed[0]}${hint}; see paxbench ${this.id} --help`,
-    );
+  async #explained(error: UsageError): Promise<UsageError> {
+    // oclif reads -protocol as -p rotocol.
+    const oneDash = this.argv.find((word) => word.startsWith("-") && Object.hasOwn(this.#flags, word.slice(1)));
+    if (oneDash !== undefined) return this.#unknownFlag(oneDash);
+    const refusal = await (await import("./misplaced-names.ts")).misplacedName(this.id!, this.#flags, this.argv);
+    return refusal === undefined ? error : new UsageError(refusal);
+  }
+
+  async #unknownFlag(typed: string): Promise<UsageError> {
+    const hint = await (await import("./hints.ts")).flagHint(typed, this.#flags, this.argv);
+    return new UsageError(`no flag ${typed}${hint}; see paxbench ${this.id} --help`);
   }
 
   async #unexpected(words: readonly string[]): Promise<UsageError> {

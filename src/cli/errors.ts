@@ -4,6 +4,8 @@ import type { CLIError } from "@oclif/core/errors";
 import { UsageError } from "../sdk/core/errors.ts";
 import { excerpt, onOneLine } from "../sdk/core/spelling.ts";
 import { outOfMemory } from "../sdk/core/thrown.ts";
+import { lines } from "../report/text.ts";
+import { summaries } from "./summaries.ts";
 
 export const badUsage = 2;
 /** The exit code for a bug in paxbench: EX_SOFTWARE of sysexits(3). Code 1 would mean that a check failed. */
@@ -14,16 +16,35 @@ export const notWritten = 74;
 /** Prints an error in one line, or with its stack if it is a bug. Returns the exit code. */
 export function reportError(error: unknown): number {
   if (isUsageError(error)) {
-    console.error(`paxbench: ${oneLine(error.message)}`);
+    printNotice(error.message);
     return badUsage;
   }
   if (isRefusalToWrite(error)) {
-    console.error(`paxbench: cannot write${error.path === undefined ? "" : ` ${error.path}`}: ${error.message}`);
+    printNotice(`cannot write${error.path === undefined ? "" : ` ${error.path}`}: ${error.message}`);
     return notWritten;
   }
   const remedy = outOfMemory(error);
-  console.error(remedy === null ? error : `paxbench: ${remedy}`);
+  if (remedy === null) console.error(error);
+  else printNotice(remedy);
   return defect;
+}
+
+export const printNotice = (message: string): void => console.error(wrapped(`paxbench: ${oneLine(message)}`));
+
+/** Matches a word, or a whole suggested command, because users copy that. */
+const unbroken = new RegExp(
+  String.raw`paxbench (?:${Object.keys(summaries).join("|")})(?:(?<![,;)]) (?:'[^']*')?\S*)+|\S+`,
+  "g",
+);
+
+/** Wraps a message between words if stderr is a terminal. A message of several lines keeps its own layout. */
+export function wrapped(
+  message: string,
+  width = process.stderr.isTTY ? process.stderr.columns || 80 : Infinity,
+): string {
+  if (message.length <= width || message.includes("\n")) return message;
+  const indent = "  ";
+  return lines(message.match(unbroken) ?? [], " ", width - indent.length).join(`\n${indent}`);
 }
 
 /** oclif marks errors in the command line with this exit code. */

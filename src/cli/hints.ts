@@ -1,5 +1,7 @@
 /** Guesses what a user meant by a wrong command line. This module is loaded only after an error. */
-import { parseList } from "../sdk/core/spelling.ts";
+import { parseList, parseNumber, spelled } from "../sdk/core/spelling.ts";
+import { millisecond } from "../sdk/core/ids.ts";
+import { parseDuration } from "../sdk/core/option.ts";
 import { isList, listsIn } from "../bench/sweep/lists.ts";
 import type { SweepFlags } from "../bench/sweep/overrides.ts";
 import { harnessOptions } from "../bench/plan/harness-options.ts";
@@ -10,27 +12,45 @@ import { quoted } from "../sdk/text/shell.ts";
 import { watchFlags, withoutFlags } from "./arguments.ts";
 import { valuesOfFlag } from "./built-in-names.ts";
 
-type Flags = Readonly<Record<string, { readonly type: string; readonly helpValue?: unknown }>>;
+export type Flags = Readonly<Record<string, { readonly type: string; readonly helpValue?: unknown }>>;
 
 /** The names that other benchmark tools have for our flags. */
 const synonyms: Readonly<Record<string, readonly string[]>> = {
-  replicas: ["n", "nodes", "servers", "size"],
+  protocol: ["algorithm", "algo", "system"],
+  conflict: ["contention", "conflict-rate"],
+  partitions: ["shards", "groups"],
+  topology: ["network", "wan", "geo"],
+  durability: ["disk", "persist", "storage"],
+  verbose: ["v", "debug"],
+  replicas: ["n", "cluster-size", "nodes", "servers", "size"],
   clients: ["c", "concurrency", "connections", "threads", "users"],
   rate: ["qps", "rps", "throughput"],
-  duration: ["d", "t", "time"],
+  duration: ["d", "t", "time", "seconds", "ops", "requests", "operations"],
   repeat: ["count", "iterations", "runs"],
   "replica-cpu": ["cpu", "cpus", "slowdown"],
   sites: ["regions"],
-  scenario: ["faults", "nemesis"],
+  scenario: ["fault", "faults", "failures", "nemesis"],
   jobs: ["j", "parallel", "threads", "workers"],
-  out: ["o", "output"],
+  out: ["o", "output", "dir"],
   paper: ["format", "pdf", "latex", "tex"],
   quiet: ["q", "silent", "no-progress"],
 };
 
+/** Likewise for the options of `--set`. */
+const optionSynonyms: Readonly<Record<string, readonly string[]>> = {
+  valueBytes: ["value-size", "val-size", "payload", "payload-size"],
+  reads: ["read-ratio", "read-share", "read-percent"],
+  batch: ["batch-size", "batching"],
+  packetLoss: ["loss", "drop"],
+  requestTimeout: ["timeout"],
+};
+
+export const synonymOf = (name: string, flags: Flags): string | undefined =>
+  Object.keys(flags).find((flag) => Object.hasOwn(synonyms, flag) && synonyms[flag]!.includes(name));
+
 const meant = (words: string): string => ` (did you mean ${words}?)`;
 
-const spelling = (flag: string): string => (flag === "protocol" ? "-p" : `--${flag}`);
+export const spelling = (flag: string): string => (flag === "protocol" ? "-p" : `--${flag}`);
 
 /** Returns a hint for a flag that the command does not have, or "". `argv` has the words after the command's name. */
 export async function flagHint(typed: string, flags: Flags, argv: readonly string[]): Promise<string> {
@@ -39,12 +59,25 @@ export async function flagHint(typed: string, flags: Flags, argv: readonly strin
   const next = words[words.indexOf(typed) + 1];
   const value = next === undefined || next.startsWith("-") ? "VALUE" : quoted(next);
 
-  const synonym = Object.keys(flags).find((flag) => Object.hasOwn(synonyms, flag) && synonyms[flag]!.includes(name));
+  if ("topology" in flags && ["latency", "rtt", "delay", "ping"].includes(name)) {
+    const ms = parseNumber(value) ?? (parseDuration(value) ?? 0) / millisecond;
+    return meant(`--topology even-${ms || 50}ms, for round trips of that length`);
+  }
+  if ("scenario" in flags && ["crash", "kill", "fail"].includes(name))
+    return meant(`--scenario ${value === "follower" ? value : "leader"}-crash`);
+  if ("no-report" in flags && name === "csv") return " (every result folder has runs.csv)";
+  if ("no-report" in flags && ["html", "plot", "report"].includes(name))
+    return " (report.html and its plots are written by default)";
+  const synonym = synonymOf(name, flags);
   if (synonym !== undefined) return meant(`--${synonym}`);
   const choice = name.replace(/^simulat\w+$/, "sim");
   const chooser = flagWithValues([choice], flags);
   if (chooser !== undefined) return meant(`${spelling(chooser)} ${choice}`);
-  if ("set" in flags && (await optionNames()).includes(name)) return meant(`--set ${name}=${value}`);
+  const option =
+    Object.keys(optionSynonyms).find((each) => spelled(name, optionSynonyms[each]!)) ??
+    spelled(name, await optionNames());
+  if ("set" in flags && option !== undefined) return meant(`--set ${option}=${value}`);
+  if ("duration" in flags && valuesOfFlag("plan", "").includes(name)) return meant(`paxbench sweep --plan ${name}`);
   if ("duration" in flags && ["vary", "plan", "resume"].includes(name)) return meant(`paxbench sweep ${typed}`);
   return didYouMean(
     `--${name}`,
@@ -82,15 +115,15 @@ export async function withSweepHint(refusal: string, given: SweepFlags, argv: re
   return `${problem}; for several values, use paxbench sweep ${words.map(quoted).join(" ")}`;
 }
 
-const flagWithValues = (values: readonly string[], flags: Flags): string | undefined =>
+export const flagWithValues = (values: readonly string[], flags: Flags): string | undefined =>
   Object.keys(flags).find((flag) =>
     values.every((value) => valuesOfFlag(flag, flags[flag]!.helpValue).includes(value)),
   );
 
-async function optionNames(): Promise<string[]> {
+export async function optionNames(): Promise<string[]> {
   const modules = await Promise.all([
     ...listPlugins("protocol").map((name) => loadProtocol(builtInPlugin("protocol", name))),
     ...listPlugins("workload").map((name) => loadWorkload(builtInPlugin("workload", name))),
   ]);
-  return [harnessOptions, ...modules.map(({ options }) => options)].flatMap((options) => Object.keys(options));
+  return Object.keys(Object.assign({}, harnessOptions, ...modules.map(({ options }) => options)) as object);
 }

@@ -1,14 +1,13 @@
 /** The entry point of the command line: dispatches to a command, and turns errors into messages and exit codes. */
 import { writeSync } from "node:fs";
 import { userInfo } from "node:os";
-import { didYouMean } from "../sdk/text/did-you-mean.ts";
 import { UsageError } from "../sdk/core/errors.ts";
 import { namesHarness } from "../sdk/core/thrown.ts";
 import { onNotice } from "../sdk/text/notices.ts";
 import { help, versions } from "./help.ts";
 import { guardOutput, isOutputError } from "./output.ts";
 import { summaries } from "./summaries.ts";
-import { badUsage, defect, oneLine, reportError } from "./errors.ts";
+import { badUsage, defect, oneLine, printNotice, reportError, wrapped } from "./errors.ts";
 
 /** The real `process.exit`. The plug-in loader temporarily replaces it with one that throws. */
 const exit = process.exit.bind(process);
@@ -17,7 +16,7 @@ const exit = process.exit.bind(process);
 export async function main(argv: string[]): Promise<void> {
   guardOutput();
   process.on("uncaughtException", onUncaught);
-  onNotice((notice) => console.error(`paxbench: ${oneLine(notice)}`));
+  onNotice(printNotice);
   try {
     await dispatch(argv);
   } catch (error) {
@@ -36,9 +35,8 @@ async function dispatch([name = "--help", ...rest]: string[]): Promise<void> {
     await import("../../bin/register.js");
     return (await import("./direct-node.ts")).serveDirectly();
   }
-  const names = Object.keys(summaries);
-  if (!names.includes(name))
-    throw new UsageError(`no command ${name}${didYouMean(name, names)}: there are ${names.join(", ")}`);
+  if (!Object.hasOwn(summaries, name))
+    throw new UsageError((await import("./misplaced-names.ts")).unknownCommand(name, rest));
   standInForAccount();
   const { runCommand } = await import("./oclif.ts"); // lazy: the overview does not need it
   await runCommand(name, rest);
@@ -62,7 +60,7 @@ function onUncaught(error: unknown): void {
   const [what, frame] = stack.split(/\n\s+at /);
   const line = `paxbench: a plug-in threw an uncaught exception, for example in a timer: ${oneLine(what!)} (${frame ?? "no stack"})`;
   try {
-    writeSync(process.stderr.fd, `${ours ? stack : line}\n`);
+    writeSync(process.stderr.fd, `${ours ? stack : wrapped(line)}\n`);
   } finally {
     exit(ours ? defect : badUsage);
   }

@@ -1,6 +1,6 @@
 /** Lets a command finish its work and keep its results when its terminal closes or its output cannot be written. */
 import { fstatSync } from "node:fs";
-import { notWritten } from "./errors.ts";
+import { notWritten, printNotice } from "./errors.ts";
 
 const seen = new WeakSet<object>();
 
@@ -26,7 +26,7 @@ export function guardOutput(): void {
     // A reader that has gone, such as `head` or a terminal, does not want the rest.
     if (hasFailed || error.code === "EPIPE" || process.stdout.isTTY) return;
     hasFailed = true;
-    console.error(`paxbench: cannot write standard output: ${error.message}`);
+    printNotice(`cannot write standard output: ${error.message}`);
     process.once("exit", () => (process.exitCode = notWritten));
   });
   if (isDetached()) process.on("SIGHUP", () => {});

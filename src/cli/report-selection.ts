@@ -54,7 +54,7 @@ const labelsOf = (typed: readonly string[], names: readonly string[]): Map<strin
       throw new UsageError(`${flag}: allowed: NAME=TEXT, with a text of 1 to ${inputLimits.name} characters`);
     const name = spelled(word, names);
     if (name === undefined) throw absent(flag, word, names);
-    if (labels.has(name)) throw new UsageError(`${flag}: ${name} already has a label; allowed: one per protocol`);
+    if (labels.has(name)) throw new UsageError(`${flag}: ${name} already has a label; give each protocol one label`);
     labels.set(name, text);
   }
   return labels;
@@ -68,7 +68,7 @@ const refuseEqualLabels = (sources: readonly Source[], labels: ReadonlyMap<strin
     const other = runs.find((run) => run.protocol !== name && [run.title, nameOf(run)].includes(text));
     if (other !== undefined && runs.some(({ protocol }) => protocol === name))
       throw new UsageError(
-        `--label ${name}=${text}: ${other.protocol} has the same label; allowed: a different text for each protocol`,
+        `--label ${name}=${text}: ${other.protocol} has the same label; give a different text for each protocol`,
       );
   }
 };

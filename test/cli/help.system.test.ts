@@ -69,7 +69,7 @@ it("the help of run groups its flags, and shows their true defaults", async () =
 it("help on what there is not is a mistake", async () => {
   const { code, stdout, stderr } = await paxbench("help", "chekc");
   expect([code, stdout]).toEqual([2, ""]);
-  expect(stderr).toMatch(/^paxbench: no command chekc \(did you mean check\?\): there are run, .*check/);
+  expect(stderr).toMatch(/^paxbench: no command chekc \(did you mean check\?\); see paxbench --help/);
 });
 
 it("the table of commands loads no library but oclif, because every start waits for it", async () => {

@@ -1,6 +1,8 @@
 import { expect, test } from "vitest";
 import commands from "../../src/cli/commands/index.ts";
 import { argumentHint, flagHint, withSweepHint } from "../../src/cli/hints.ts";
+import { wrapped } from "../../src/cli/errors.ts";
+import { misplacedName, unknownCommand } from "../../src/cli/misplaced-names.ts";
 import { joinLists } from "../../src/cli/oclif.ts";
 import { planOf } from "../../src/bench/plan/plan.ts";
 import { flagsOf } from "../support/flags.ts";
@@ -28,6 +30,12 @@ test.each([
   ["run --vary conflict=0,1", "paxbench sweep --vary"],
   ["rank --sim", "--simulate"],
   ["report --format pdf", "--paper"],
+  ["run --latency 0.1s", "--topology even-100ms"],
+  ["run --rtt 30", "--topology even-30ms"],
+  ["run --value-size 4KiB", "--set valueBytes=4KiB"],
+  ["run --election-timeout 300", "--set electionTimeout=300"],
+  ["run --crash", "--scenario leader-crash"],
+  ["run --csv", "runs.csv"],
   ["run --duraton 3s", "--duration"],
 ])("%s suggests %s", async (line, meant) => {
   const { flags, words } = parsed(line);
@@ -52,6 +60,38 @@ test.each([
 ])("%s suggests %s", (line, meant) => {
   const { flags, words } = parsed(line);
   expectHint(argumentHint(words, flags, words), meant);
+});
+
+test.each([
+  ["run --workload conflict-rate", "use paxbench sweep --plan conflict-rate"],
+  ["sweep --workload=client-scaling", "use --plan client-scaling"],
+  ["sweep --plan atlas-fig4", "use paxbench reproduce atlas-fig4"],
+  ["reproduce failover", "use paxbench sweep --plan failover"],
+  ["run -p raft,zipf", "use --workload zipf"],
+  ["run -p tcp", "use --transport tcp"],
+  ["run --sites aws-33", "use --topology aws-33"],
+  ["run --workload reads", "use --set reads=VALUE"],
+  ["sweep --plan saturate", "see paxbench saturate --help"],
+  ["run --set clients=4", "use --clients 4"],
+  ["sweep --vary nodes=3,5", "use --vary replicas=3,5"],
+  ["sweep --plan conflict", undefined],
+  ["sweep --vary clients=1,2 --set conflict=1 --costs chain-osdi04", undefined],
+  ["run -p ./own.ts --set clients=4", undefined],
+  ["report -p capacity", undefined],
+])("the remedy for a misplaced name in %s is: %s", async (line, remedy) => {
+  const { name, flags, words } = parsed(line);
+  expect((await misplacedName(name, flags, words))?.split("; ")[1]).toBe(remedy);
+});
+
+test.each(["raft", "-p raft", "-p raft run"])("paxbench %s suggests the command", (line) => {
+  const [name, ...rest] = line.split(" ");
+  expect(unknownCommand(name!, rest)).toMatch(/paxbench run -p raft$/);
+});
+
+test("a message is wrapped between words, but not within a command", () => {
+  expect(wrapped("the result is incomplete; use paxbench sweep --resume 'a, b', or start again", 20)).toBe(
+    "the result is\n  incomplete; use\n  paxbench sweep --resume 'a, b',\n  or start again",
+  );
 });
 
 test("sites that are separated by spaces suggest commas", () => {

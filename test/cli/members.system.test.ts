@@ -60,9 +60,9 @@ describe("a cluster of two, and two that stand by", () => {
   });
 
   it.each([
-    ["add 1", "replica 1 is a member already; allowed: one that stands by"],
+    ["add 1", "replica 1 is a member already; name a spare replica"],
     ["replace 2 3", "replica 2 is not a member; allowed: 0, 1"],
-    ["remove 0 1", "no member would be left; allowed: at least one member"],
+    ["remove 0 1", "no member would be left; keep at least one member"],
   ])("refuses %s", async (words, reason) => {
     const { code, stderr } = await paxbench("members", "--cluster", file, ...words.split(" "));
     expect([code, stderr]).toEqual([2, `paxbench: members ${words}: ${reason}\n`]);

@@ -78,7 +78,7 @@ describe("paxbench sweep", () => {
   ])("interrupted and resumed (%s), equals the one that was not", async (out, resume) => {
     const cut = await paxbench(`${sweep} --out ${out} --no-report`, () => existsSync(join(folder, out, "runs/3.json")));
     expect(cut.code).toBe(130);
-    expect(cut.stderr).toMatch(/incomplete/);
+    expect(cut.stderr).toMatch(new RegExp(`incomplete.* paxbench sweep --resume ${out}\n`));
     expect(readdirSync(join(folder, out, "runs")).length).toBeLessThan(24);
     const resumed = await paxbench(resume);
     expect(resumed.code).toBe(0);

@@ -2,9 +2,9 @@
  * Resolves the name of a topology, scenario, plan or cost profile to a file in src/catalog or to the user's own file.
  */
 import { existsSync, readdirSync, statSync } from "node:fs";
-import { basename, extname, join } from "node:path";
+import { basename, dirname, extname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { didYouMean } from "../../sdk/text/did-you-mean.ts";
+import { allowedNames, didYouMean } from "../../sdk/text/did-you-mean.ts";
 import { UsageError } from "../../sdk/core/errors.ts";
 import { parseNumber, spelled } from "../../sdk/core/spelling.ts";
 import { firstRelease } from "../../hosts/plugins/first-release.ts";
@@ -37,8 +37,9 @@ export const fileOf = (
   const file = known.get(spec) ?? (existsSync(spec) ? spec : known.get(spelled(spec, [...known.keys()]) ?? ""));
   if (file !== undefined) return file;
   const names = [...others, ...known.keys()];
+  const category = basename(dirname([...known.values()][0]!));
   throw new UsageError(
-    `${flag} ${spec}: no such name or file${didYouMean(spec, names)}; allowed: ${names.join(", ")}, or a file`,
+    `${flag} ${spec}: no such name or file${didYouMean(spec, names)}; ${allowedNames(names, category, "a file")}`,
   ).about(keyOfFlag(flag));
 };
 

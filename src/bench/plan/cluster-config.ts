@@ -36,23 +36,23 @@ export const configOf = async (given: Given, file: string, discovers = false): P
   const { replicas, size, partitioning } = nodesOf(given, file);
   const listed = [...replicas, ...loads].filter(({ port }) => port !== 0);
   if (!discovers && listed.length < replicas.length + loads.length)
-    throw new UsageError(`${file}: replicas: their addresses are missing; allowed: a list of them, or --discovery`);
+    throw new UsageError(`${file}: replicas: their addresses are missing; list them, or use --discovery`);
   if (!discovers && loads.length === 0) throw new UsageError(`${file}: loads: missing; allowed: a list of addresses`);
   const exposed = listed.find(({ host }) => !isLoopback(host));
   if (exposed !== undefined && tls === undefined && !insecure) {
     throw new UsageError(
-      `${file}: ${exposed.host} is not this machine, and what goes there is in the clear; allowed with tls, or with insecure: true`,
+      `${file}: ${exposed.host} is not this machine, and traffic to it would not be encrypted; allowed with tls, or with insecure: true`,
     );
   }
   const sites = given.sites && sitesOf(given.sites.map((site) => site.trim()));
   if (sites && (new Set(sites).size !== size || sites.length !== size || sites.includes("")))
     throw new UsageError(
-      `${file}: sites: ${excerpt(sites.join(", "), 200)}; allowed: a name for each of the ${size} replicas`,
+      `${file}: sites: ${excerpt(sites.join(", "), 200)}; give a name for each of the ${size} replicas`,
     );
   const leader = leaderIn(given, sites ?? [], size - spares, file);
   const named = listed.map(({ host, port }) => `${host}:${port}`);
   const twice = named.find((address, node) => named.indexOf(address) < node);
-  if (twice !== undefined) throw new UsageError(`${file}: ${twice} is given twice; allowed: one node an address`);
+  if (twice !== undefined) throw new UsageError(`${file}: ${twice} is given twice; give each node its own address`);
   const { url, protocol, protocolOptions } = await protocolOf(spec, options, size, spares, dirname(file)).catch(
     naming(file),
   );
@@ -60,7 +60,7 @@ export const configOf = async (given: Given, file: string, discovers = false): P
   const signing = capabilitiesOf(protocol).byzantine ? protocol.name : manager?.byzantine === true && manager.name;
   if (signing !== false && given.keys === undefined)
     throw new UsageError(
-      `${file}: keys: missing, and ${signing} signs its messages; allowed: a folder with replica-0.pub, replica-0.key and so on, as docs/clusters.md describes`,
+      `${file}: keys: missing, and ${signing} signs its messages; name a folder with replica-0.pub, replica-0.key and so on, as docs/clusters.md describes`,
     );
   const nodes = { replicas: size, spares, initialLeader: leader, partitioning };
   const formerOptions = [
@@ -120,13 +120,13 @@ export const nodesOf = ({ replicas, partitions, manager }: Given, file: string) 
   const own = all.flatMap((each) => (each.replicas === undefined ? [] : [each.replicas]));
   if (own.length !== (replicas === undefined ? all.length : 0))
     refuse(
-      `replicas: ${replicas === undefined ? "missing" : "given for the cluster and for a partition"}; allowed: one list for the cluster, or one for each partition`,
+      `replicas: ${replicas === undefined ? "missing" : "given for the cluster and for a partition"}; give one list for the cluster, or one for each partition`,
     );
   const size = (replicas ?? own[0]!).length;
   for (const [index, { from, replicas: its }] of all.entries()) {
     if (index === 0 ? from !== "" : from <= all[index - 1]!.from)
       refuse(
-        `partitions[${index}].from is ${JSON.stringify(from)}; allowed: none in the first, and then ascending keys`,
+        `partitions[${index}].from is ${JSON.stringify(from)}; omit it in the first partition, and give ascending keys in the others`,
       );
     if (its !== undefined && its.length !== size)
       refuse(`partitions[${index}] has ${its.length} replicas; allowed: ${size}, as the first has`);

@@ -153,7 +153,7 @@ export const replicaNodeOf = (
   if (partitioning?.spread !== true) {
     if (partition === undefined) return replica();
     const reason = partitioning ? `all partitions of ${cluster} share their nodes` : `${cluster} has no partitions`;
-    throw new UsageError(`--partition ${partition}: ${reason}; allowed: --id alone`);
+    throw new UsageError(`--partition ${partition}: ${reason}; give --id alone`);
   }
   if (partition !== undefined) return partitionOf(partition, partitioning) * size + replica();
   throw new UsageError(

@@ -112,9 +112,7 @@ export const localNodesOf = async (flags: DiscoveryFlags, config: ClusterConfig,
   for (const node of own) {
     const { host, port } = ownAddressOf(flags, config, node);
     if (flags.address !== undefined && port !== 0 && own.length > 1)
-      throw new UsageError(
-        `--address ${flags.address}: ${own.length} replicas start here; allowed: a host without a port`,
-      );
+      throw new UsageError(`--address ${flags.address}: ${own.length} replicas start here; give a host without a port`);
     replicas[node] = { host, port: port === 0 ? (await freePorts(1))[0]! : port };
     discovery.set(node, [...common, ...times, "--address", textOf(replicas[node])]);
   }

@@ -32,7 +32,7 @@ export const fitted = (
       if (other === undefined) return { ...use, registers };
       if (load.url.endsWith(ofMachine))
         throw new UsageError(
-          `--machine ${load.spec}: ${use.name} has only registers; allowed: a protocol that orders commands`,
+          `--machine ${load.spec}: ${use.name} has only registers; choose a protocol that orders commands`,
         ).about("machine", "protocol");
       const hint = "registers" in load.options ? ", as with --set registers=true" : "";
       throw new UsageError(

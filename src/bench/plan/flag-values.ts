@@ -3,13 +3,16 @@ import { UsageError } from "../../sdk/core/errors.ts";
 import { second, type Micros } from "../../sdk/core/ids.ts";
 import { parseDuration } from "../../sdk/core/option.ts";
 import { parseWhole, punctuationHint, spelled } from "../../sdk/core/spelling.ts";
+import { didYouMean } from "../../sdk/text/did-you-mean.ts";
 import { keyOfFlag } from "./flags.ts";
 
 /** Parses a choice, or throws a `UsageError`. */
 export const oneOf = <const T extends string>(flag: string, text: string, allowed: readonly T[]): T => {
   const found = spelled(text, allowed);
   if (found === undefined)
-    throw new UsageError(`${flag} ${text}: allowed: ${allowed.join(", ")}`).about(keyOfFlag(flag));
+    throw new UsageError(
+      `${flag} ${text}: allowed: ${allowed.join(", ")}${text.includes(",") ? "" : didYouMean(text, allowed)}`,
+    ).about(keyOfFlag(flag));
   return found;
 };
 

@@ -111,7 +111,7 @@ export class UnknownOption extends UsageError {
 
   constructor(name: string, known: readonly string[]) {
     super(
-      `--set ${name}: nothing here has this option${didYouMean(name, known)}; allowed: ${known.toSorted().join(", ")}`,
+      `--set ${name}: this run has no such option${didYouMean(name, known)}; see paxbench list options, or paxbench list PROTOCOL|WORKLOAD`,
     );
     this.known = known;
     this.about(name);

@@ -139,9 +139,9 @@ const refusedStep = (
         : fault.type === "damage" && !journal
           ? "no replica keeps a journal; allowed with --durability wal or fsync"
           : fault.type === "crash" && fault.unsynced !== undefined && !allowed.includes("damage")
-            ? "what a kill leaves is not ours to choose; allowed without unsynced"
+            ? "paxbench cannot choose what a killed process leaves on disk; allowed without unsynced"
             : namesAsked(fault)
-              ? "who was asked last, only the simulator knows; allowed: leader, follower, a number"
+              ? "only the simulator knows which replica was asked last; allowed: leader, follower, a number"
               : null;
     if (reason !== null) return `step ${index + 1}, ${fault.type} at ${at / millisecond}ms: ${reason}`;
   }

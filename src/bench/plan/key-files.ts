@@ -18,7 +18,7 @@ export const readKeyFolder = (cluster: string, folder: string, shape: ClusterSha
     const first = publicKeys.indexOf(key);
     if (first < node)
       throw new UsageError(
-        `keys: ${paths[node]}.pub is the same key as ${names[first]}.pub; allowed: one for each node`,
+        `keys: ${paths[node]}.pub is the same key as ${names[first]}.pub; give each node its own key`,
       );
   }
   return { cluster, publicKeys, paths };
@@ -29,7 +29,7 @@ export const readNodeKeys = ({ cluster, publicKeys, paths }: KeyFolder, node: No
   const path = paths[node]!;
   const privateKey = readKey(`${path}.key`, "private");
   if (pemOf(createPublicKey(privateKey)) !== publicKeys[node])
-    throw new UsageError(`keys: ${path}.key does not match ${path}.pub; allowed: the two halves of one pair`);
+    throw new UsageError(`keys: ${path}.key does not match ${path}.pub; use the two halves of one pair`);
   return { cluster, publicKeys, privateKey };
 };
 
@@ -63,7 +63,7 @@ const readKey = (file: string, kind: keyof typeof kinds): KeyObject => {
       problem = `${file} holds a key of type ${key.asymmetricKeyType}`;
     }
   } catch (error) {
-    if (error instanceof UsageError) problem = error.message.split("; allowed")[0]!;
+    if (error instanceof UsageError) problem = error.message;
   }
-  throw new UsageError(`keys: ${problem}; allowed: an Ed25519 ${kind} key in PEM, as "${command}" writes it`);
+  throw new UsageError(`keys: ${problem}; use an Ed25519 ${kind} key in PEM, as "${command}" writes it`);
 };

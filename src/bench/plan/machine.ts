@@ -31,7 +31,7 @@ export const findMachine = async (
   ];
   const conflict = conflicts.find((each) => each !== false);
   if (conflict !== undefined)
-    throw new UsageError(`--machine with ${conflict}; allowed: one of the two`).about(
+    throw new UsageError(`--machine with ${conflict}; give only one of the two`).about(
       "machine",
       keyOfFlag(conflict.replace("--set ", "")),
     );

@@ -33,7 +33,7 @@ export const refuseNoMembers = ({ name, steps }: Scenario, replicas: number): vo
   const emptying = inTime[fewestMembers(inTime, replicas).findIndex((fewest) => fewest < 1)];
   if (emptying === undefined) return;
   throw new UsageError(
-    `--scenario ${name}: ${emptying.fault.type} at ${emptying.at / millisecond}ms leaves no member; allowed: replacing the last one`,
+    `--scenario ${name}: ${emptying.fault.type} at ${emptying.at / millisecond}ms leaves no member; replace the last member instead`,
   ).about("scenario", "replicas");
 };
 

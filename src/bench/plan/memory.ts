@@ -60,13 +60,13 @@ export const refuseTooLarge = (plan: Plan, memory: number, heap: number): void =
   const needed = clusters * memoryOfRecords(plan);
   if (needed > memory)
     throw new UsageError(
-      `${what} ${inMebibytes(needed)} MiB of memory, and ${inMebibytes(memory)} MiB are usable here; allowed: fewer or smaller records, fewer replicas, or ${override}=1 in the environment to try anyway`,
+      `${what} ${inMebibytes(needed)} MiB of memory, and ${inMebibytes(memory)} MiB are usable here; use fewer or smaller records or fewer replicas, or set ${override}=1 in the environment to try anyway`,
     );
   // Only simulated replicas share the limit of one heap.
   const inHeap = keys * keyBytesInHeap * (plan.transport === "sim" ? holders : Math.min(1, holders));
   if (inHeap > heap)
     throw new UsageError(
-      `${what} ${inMebibytes(inHeap)} MiB of heap memory, and Node's limit is ${inMebibytes(heap)} MiB; allowed: fewer records, or NODE_OPTIONS=--max-old-space-size=${inMebibytes(inHeap)}`,
+      `${what} ${inMebibytes(inHeap)} MiB of heap memory, and Node's limit is ${inMebibytes(heap)} MiB; use fewer records, or set NODE_OPTIONS=--max-old-space-size=${inMebibytes(inHeap)}`,
     );
 };
 

@@ -290,7 +290,7 @@ const placementOf = async (
       : topologyAt(sites, spec, given, spares, hints);
   if (placement.topology.clients !== undefined && transport !== "sim") {
     throw new NeedsFlags(
-      `--topology ${spec}: says which sites have clients; allowed with --transport sim, live clients stand beside each replica`,
+      `--topology ${spec}: says which sites have clients, but a live run has clients at every replica; allowed with --transport sim`,
       { transport: "sim" },
       `--topology ${spec}`,
     );
@@ -382,7 +382,7 @@ const refuseWhatIsMissing = (transport: Transport, durability: Durability, costs
   }
   if (transport === "inproc" && durability !== "none") {
     const flag = `--durability ${durability}`;
-    const message = `${flag}: inproc keeps no journal; allowed with --transport tcp or sim`;
+    const message = `${flag}: replicas in threads keep no journal; allowed with --transport tcp or sim`;
     throw new NeedsFlags(message, { transport: "tcp" }, flag);
   }
 };

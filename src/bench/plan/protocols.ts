@@ -89,7 +89,7 @@ export const loadProtocols = async (
     const namesake = [...loaded.slice(0, index), ...externals].find((other) => other.name === name);
     if (namesake === undefined) continue;
     throw new UsageError(
-      `--protocol: ${namesake.spec} and ${spec} are both named "${name}", and results go by names; allowed: an alias, such as other=${spec}`,
+      `--protocol: ${namesake.spec} and ${spec} are both named "${name}", and results go by names; give one of them an alias, such as other=${spec}`,
     );
   }
   return loaded;

@@ -223,7 +223,7 @@ const refuseRepeated = (groups: readonly (readonly Target[])[], context: z.Refin
   const repeated = named.find(({ replica }, index) => named.findIndex((other) => other.replica === replica) < index);
   if (repeated === undefined) return;
   const name = typeof repeated.replica === "number" ? `replica ${repeated.replica}` : repeated.replica;
-  const message = `${name} is named twice: allowed: each replica once`;
+  const message = `${name} is named twice: name each replica once`;
   context.addIssue({ code: "custom", path: repeated.path, message });
 };
 

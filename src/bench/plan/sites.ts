@@ -75,19 +75,19 @@ export const cloudOf = (typed: string): TopologyFile => {
     const hint = spelled(stranger, topology.sites) === undefined ? "" : didYouMean(stranger, topology.sites);
     throw refusal(
       typed,
-      `${exact[0]!} is a region of ${cloud} and ${stranger} one of ${other!.cloud}${hint}; allowed: regions of one cloud, or your own round trips with --topology FILE`,
+      `${exact[0]!} is a region of ${cloud} and ${stranger} one of ${other!.cloud}${hint}; use regions of one cloud, or your own round trips with --topology FILE`,
     );
   }
   if (similar.length === 0)
     throw refusal(
       typed,
-      `these are not regions of AWS, GCP or Azure${otherFlagHint(names)}; allowed: those that paxbench list topologies shows, such as us-east-1,eu-west-1,ap-northeast-1, or the sites of --topology NAME|FILE`,
+      `these are not regions of AWS, GCP or Azure${otherFlagHint(names)}; name regions from paxbench list topologies, such as us-east-1, or the sites of --topology NAME|FILE`,
     );
   // Without a topology, the user has no list that a number could refer to.
   const number = names.find((each) => parseWhole(each) !== undefined);
-  if (number !== undefined) throw refusal(typed, `${number} is no region; allowed: numbers of sites with --topology`);
+  if (number !== undefined) throw refusal(typed, `${number} is no region; sites have numbers only with --topology`);
   if (clients !== undefined)
-    throw refusal(typed, `only replicas are placed here; allowed: --topology ${topology.name}@${clients} for clients`);
+    throw refusal(typed, `only replicas are placed here; use --topology ${topology.name}@${clients} for clients`);
   return topology;
 };
 
@@ -95,12 +95,11 @@ export const cloudOf = (typed: string): TopologyFile => {
 export const chosenSites = (typed: string, { name, sites }: TopologyFile): string[] => {
   const names = siteList(typed, sites);
   if (new Set(names).size < names.length && /^[^,]+\+[^,]+(?:,[^,]+\+[^,]+)+$/.test(typed))
-    throw refusal(typed, "these are several placements; allowed: one, as in A,A,B, or several with sweep");
+    throw refusal(typed, "these are several placements; give one, as in A,A,B, or use sweep for several");
   return names.map((each) => {
     const site = replicaNamed(each, sites);
     if (site !== undefined) return sites[site]!;
-    if (each.includes("@"))
-      throw refusal(typed, "only replicas are placed here; allowed: --topology NAME@A+B for clients");
+    if (each.includes("@")) throw refusal(typed, "only replicas are placed here; use --topology NAME@A+B for clients");
     const table = name.split("@", 1)[0]!;
     const isBuiltIn = builtIn("topologies").has(table) || evenRttOf(table) !== undefined;
     const isCloud = Object.values(clouds).flat().includes(table);

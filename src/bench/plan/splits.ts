@@ -42,7 +42,7 @@ const sampledSplits = (sample: readonly string[][], name: string, ranges: number
   for (const [key] of sample) weights.set(key!, (weights.get(key!) ?? 0) + 1);
   if (weights.size < ranges)
     throw new UsageError(
-      `${flag}: the clients of the workload ${name} use ${weights.size} ${weights.size === 1 ? "key" : "keys"} in ${sample.length} operations; allowed: at most as many partitions as keys`,
+      `${flag}: the clients of the workload ${name} use ${weights.size} ${weights.size === 1 ? "key" : "keys"} in ${sample.length} operations; use at most as many partitions as keys`,
     );
   return cut(weights, ranges);
 };

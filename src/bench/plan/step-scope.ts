@@ -54,7 +54,7 @@ export const scoped = (forms: ScopedForms, groups: GroupCounts | undefined): z.Z
       return z.NEVER;
     };
     if (groups === undefined) return refuse(oneGroup);
-    if (partition !== undefined && manager !== undefined) return refuse("allowed: partition or manager, not both");
+    if (partition !== undefined && manager !== undefined) return refuse("give partition or manager, not both");
     const shape = forms.fieldsFor(manager !== undefined);
     if (typeof shape === "string") return refuse(shape);
     if (manager === undefined) {

@@ -10,7 +10,7 @@ import { listPlugins, loadWorkload } from "../../hosts/plugins/modules.ts";
 import { withFiles } from "../../hosts/plugins/option-files.ts";
 import type { ReadKind } from "../../sdk/core/read-kind.ts";
 import type { RunResult } from "../result/result.ts";
-import { keyOfFlag, type RunFlags } from "./flags.ts";
+import type { RunFlags } from "./flags.ts";
 import { hostLimits } from "./hosts.ts";
 import type { Named } from "./protocols.ts";
 import type { PluginUse, SubjectUse } from "./subject.ts";
@@ -29,7 +29,7 @@ export const systemsOf = async (
   for (const each of named) {
     const { alias, spec } = each;
     if (alias !== null && listPlugins("external system").includes(alias))
-      refuse(`--protocol ${alias}=${spec}: ${alias} is an external system`, "allowed: another alias");
+      refuse("protocol", `--protocol ${alias}=${spec}: ${alias} is an external system`, "choose another alias");
     if (isExec(spec)) {
       programs.push(await programOf(flags, each, cwd));
       continue;
@@ -37,11 +37,11 @@ export const systemsOf = async (
     const url = await adapterAt(spec, cwd);
     if (url === null) ours.push(each);
     else if (alias === null) specs.set(url, spec);
-    else refuse(`--protocol ${alias}=${spec}: ${spec} is external and keeps its name`, `allowed: ${spec}`);
+    else refuse("protocol", `--protocol ${alias}=${spec}: ${spec} is external and keeps its name`, `allowed: ${spec}`);
   }
   if (flags.endpoints !== undefined && specs.size !== 1) {
     const which = specs.size === 0 ? "no external system is" : `${specs.size} external systems are`;
-    refuse(`--endpoints ${flags.endpoints}: ${which} named`, "allowed with one, such as -p etcd");
+    refuse("endpoints", `--endpoints ${flags.endpoints}: ${which} named`, "allowed with one, such as -p etcd");
   }
   const systems: SubjectUse[] = [];
   const adapted = [];
@@ -50,8 +50,9 @@ export const systemsOf = async (
     const namesake = systems.find(({ name }) => name === subject.name);
     if (namesake !== undefined)
       refuse(
+        "protocol",
         `--protocol: ${namesake.spec} and ${subject.spec} are both named "${subject.name}"`,
-        "allowed: one of them, or aliases for exec:",
+        "remove one of them, or give an alias to an exec: protocol",
       );
     systems.push(subject);
   }
@@ -96,6 +97,7 @@ const programOf = async ({ transport }: RunFlags, { alias, spec }: Named, cwd: s
   const name = alias ?? own;
   if (transport?.toLowerCase() === "sim")
     refuse(
+      "transport",
       `--transport ${transport}: the nodes of ${name} are processes, which run in real time`,
       "allowed with --transport tcp or inproc",
     );
@@ -124,30 +126,36 @@ const subjectOf = async (flags: RunFlags, url: string, spec: string): Promise<Su
   const system = await loadExternal(url);
   const { name } = system;
   if (transport !== undefined && transport.toLowerCase() !== "tcp")
-    refuse(`--transport ${transport}: ${name} is external and has its own processes and sockets`, "allowed: tcp");
+    refuse(
+      "transport",
+      `--transport ${transport}: ${name} is external and has its own processes and sockets`,
+      "allowed: tcp",
+    );
   for (const flag of ["topology", "sites"] as const)
     if (flags[flag] !== undefined)
       refuse(
+        flag,
         `--${flag} ${flags[flag]}: ${name} ${hostLimits.external.refuses[flag]}`,
         "allowed without it",
         "protocol",
       );
   if (scenario !== undefined && endpoints !== undefined)
     refuse(
+      "scenario",
       `--scenario ${scenario}: paxbench injects no faults into the members at --endpoints`,
       "allowed without --endpoints",
       "endpoints",
     );
   const members = endpoints === undefined ? null : parseEndpoints(endpoints);
   if (members !== null && replicas !== undefined && parseWhole(replicas) !== members.length)
-    refuse(`--replicas ${replicas}: --endpoints names ${members.length}`, `allowed: ${members.length}`);
+    refuse("replicas", `--replicas ${replicas}: --endpoints names ${members.length}`, `allowed: ${members.length}`);
   const external = members === null ? installed(system) : await runningAt(system, members);
   const title = externalTitle(name, external.version, external.durability);
   return { spec, name, title, url, source: null, options: {}, external, orders: true };
 };
 
-const refuse = (what: string, allowed: string, ...lifting: string[]): never => {
-  throw new UsageError(`${what}; ${allowed}`).about(keyOfFlag(what), ...lifting);
+const refuse = (flag: string, what: string, remedy: string, ...lifting: string[]): never => {
+  throw new UsageError(`${what}; ${remedy}`).about(flag, ...lifting);
 };
 
 const parseEndpoints = (typed: string): readonly string[] => {

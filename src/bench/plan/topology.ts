@@ -48,10 +48,10 @@ export const loadTopology = (spec: string, hints: Hints = noHints, count = 0): T
   const evenRttMs = evenRttOf(spec);
   if (evenRttMs !== undefined) return evenFile(spec, evenRttMs, count);
   const isUnknown = !existsSync(spec) && spelled(spec, topologyNames()) === undefined;
-  if (isUnknown && siteList(spec).some((name) => builtInWith([name]) !== undefined))
-    throw new UsageError(
-      `--topology ${spec}: no such name or file (did you mean --sites ${spec}?); allowed: a file, or a name from paxbench list topologies`,
-    );
+  const refusal = (meant: string): UsageError =>
+    new UsageError(`--topology ${spec}: no such name or file (did you mean ${meant}?); see paxbench list topologies`);
+  if (isUnknown && evenRttOf(`even-${spec}`) !== undefined) throw refusal(`even-${spec}`);
+  if (isUnknown && siteList(spec).some((name) => builtInWith([name]) !== undefined)) throw refusal(`--sites ${spec}`);
   return readTopology(fileOf("--topology", spec, builtIn("topologies"), [lan, "even-20ms", "even-Nms"]), hints);
 };
 
@@ -73,7 +73,7 @@ export const withClients = (spec: string, hints: Hints, count = 0): TopologyFile
   const [file, named] = splitAtClients(spec);
   if (named === undefined) return loadTopology(spec, hints, count);
   if (file.toLowerCase() === lan)
-    throw new UsageError(`--topology ${spec}: ${lan} has no sites of its own; allowed: another topology before the @`);
+    throw new UsageError(`--topology ${spec}: ${lan} has no sites of its own; name another topology before the @`);
   const topology = loadTopology(file, hints, count);
   const { name, sites } = topology;
   const clients = siteList(named, sites).map((text) => {
@@ -147,7 +147,7 @@ export const topologyAt = (
     refuse(
       spares > 0
         ? `${count}${withSpares}, but each spare takes one of the sites; allowed: ${spares + 2} sites or more`
-        : `one site gets one replica${parseWhole(typed) === undefined ? "" : otherFlagHint([typed])}; allowed: two sites or more, or --topology ${lan} for one data centre`,
+        : `one site gets one replica${parseWhole(typed) === undefined ? "" : otherFlagHint([typed])}; name two sites or more, or use --topology ${lan} for one data centre`,
       "spares",
     );
   return { topology: restricted(file, sites), replicas };
@@ -188,6 +188,6 @@ const refuseGaps = (name: string, used: readonly string[], replicas: number, del
   const [site, [first, ...others]] = [used[worst]!, gaps[worst]!];
   const more = others.length === 0 ? "" : ` (nor between ${site} and ${someOf(others, 3)})`;
   throw new UsageError(
-    `topology ${name}: no delay between ${first!} and ${site}${more}; allowed: a delay in either direction, or ${worst < replicas ? "--sites" : "clients"} without ${site}`,
+    `topology ${name}: no delay between ${first!} and ${site}${more}; add a delay in either direction, or use ${worst < replicas ? "--sites" : "clients"} without ${site}`,
   );
 };

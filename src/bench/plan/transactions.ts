@@ -50,7 +50,7 @@ export const transactionsOf = async (
   if (reason === undefined && model === undefined) return undefined;
   if (readBy === "local")
     throw new UsageError(
-      `--read-by local: such reads are not strictly serializable, which ${reason ?? `--workload ${name}`} is for; allowed: another kind, such as snapshot`,
+      `--read-by local: such reads are not strictly serializable, which ${reason ?? `--workload ${name}`} is for; choose another kind, such as snapshot`,
     ).about("read-by", key);
   const sessions =
     (plan.topology?.clients?.length ?? plan.replicas) * plan.clientsPerSite * (plan.openLoop?.outstanding ?? 1);

@@ -24,12 +24,12 @@ export const wantedGroupOf = ({ cluster, partition, manager = false }: GroupFlag
   if (partitioning === undefined) {
     if (partition === undefined && !manager) return 0;
     const flag = manager ? "--manager" : `--partition ${partition}`;
-    throw new UsageError(`${flag}: ${cluster} has no partitions; allowed: members without that flag`);
+    throw new UsageError(`${flag}: ${cluster} has no partitions; omit that flag`);
   }
   const last = partitioning.splits.length;
   if (manager === (partition !== undefined))
     throw new UsageError(
-      `members: each group of ${cluster} has members of its own; allowed: either --partition in 0..${last}, or --manager`,
+      `members: each group of ${cluster} has members of its own; give either --partition in 0..${last}, or --manager`,
     );
   return manager ? last + 1 : partitionOf(partition!, partitioning);
 };
@@ -67,9 +67,9 @@ export const wantedMembersOf = async (
     const nonMember = leaving.find((id) => !members.includes(id));
     if (nonMember !== undefined) throw refusal(`replica ${nonMember} is not a member; allowed: ${members.join(", ")}`);
     const member = joining.find((id) => members.includes(id));
-    if (member !== undefined) throw refusal(`replica ${member} is a member already; allowed: one that stands by`);
+    if (member !== undefined) throw refusal(`replica ${member} is a member already; name a spare replica`);
     const wanted = [...members.filter((id) => !leaving.includes(id)), ...joining];
-    if (wanted.length === 0) throw refusal("no member would be left; allowed: at least one member");
+    if (wanted.length === 0) throw refusal("no member would be left; keep at least one member");
     return wanted;
   };
 };

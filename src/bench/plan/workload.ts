@@ -39,7 +39,7 @@ export const workloadOf = async (
   const overridden = overriddenOptions("workload", loaded, all, given);
   const settings = without(given, overridden);
   if (isFile && settings.has("file"))
-    throw new UsageError(`--set file: --workload ${spec} is one already; allowed: one file`).about("file", "workload");
+    throw new UsageError(`--set file: --workload ${spec} is one already; give only one file`).about("file", "workload");
   const plain = useOf(isFile ? workload.name : spec, url, { ...workload, title: workload.name }, settings);
   const file = isFile ? spec : settings.get("file");
   const { properties } = workload;
@@ -90,7 +90,7 @@ const withProperties = async (
   const twice = own.find(([name]) => Object.hasOwn(properties.resolve(ofFlags, false), name));
   if (twice !== undefined)
     throw new UsageError(
-      `--set ${twice[0]}: is given twice, by ${Object.keys(ofFlags).join(" or ")} too; allowed: one of them`,
+      `--set ${twice[0]}: is given twice, by ${Object.keys(ofFlags).join(" or ")} too; give only one of them`,
     ).about(twice[0], ...Object.keys(ofFlags));
   const options = { ...use.options, ...resolved, ...Object.fromEntries(own) };
   return { ...use, options, properties: ["file", ...typed.map(({ name }) => name)] };

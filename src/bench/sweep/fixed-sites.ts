@@ -26,6 +26,6 @@ export const refuseSizesAtFixedSites = ({ flags, axes }: Merged): void => {
   const clients = `${flags.transport === "sim" ? "" : "--transport sim "}--topology ${quoted(choice.flagsAt([]).topology!)}`;
   const single = sizes.includes(1) ? "; a single replica needs a run of its own" : "";
   throw new UsageError(
-    `--replicas ${texts.join(",")}: --sites already gives the number of replicas; allowed: ${sites} without --replicas, and ${clients} to keep the clients in place${single}`,
+    `--replicas ${texts.join(",")}: --sites already gives the number of replicas; use ${sites} without --replicas, and ${clients} to keep the clients in place${single}`,
   ).about("replicas");
 };

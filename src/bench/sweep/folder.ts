@@ -86,7 +86,7 @@ export class SweepFolder {
           ? ", because the plan, a file or a default has changed since this command began it"
           : "";
       throw new UsageError(
-        `--out ${out}: the folder has another sweep${cause}; allowed: an absent or empty folder, or paxbench sweep --resume ${out}, which continues that sweep as it began`,
+        `--out ${out}: the folder has another sweep${cause}; name a new or empty folder, or use paxbench sweep --resume ${out}, which continues that sweep as it began`,
       );
     }
     const startedAt = new Date();
@@ -173,7 +173,7 @@ export const sweepAskedFor = ({ name, axes, points, shard }: SweepPlan): string 
 export const planIn = (folder: string): SweepPlan => {
   const file = join(folder, sweepFile);
   if (!existsSync(file))
-    throw new UsageError(`no sweep in ${folder}: there is no ${sweepFile}; allowed: the result folder of a sweep`);
+    throw new UsageError(`no sweep in ${folder}: there is no ${sweepFile}; name the result folder of a sweep`);
   return unsealed(file) as SweepPlan;
 };
 
@@ -194,7 +194,7 @@ const unsealed = (file: string): unknown => {
     // The error below covers this case too.
   }
   throw new UsageError(
-    `${file}: damaged, or changed by hand; allowed: what the sweep has written (a run's file may be removed: it is then run again)`,
+    `${file}: damaged, or changed by hand; restore the file, or if it belongs to one run, remove it to repeat that run`,
   );
 };
 

@@ -35,13 +35,13 @@ export const mergeSweep = async (
   for (const { path, run } of runs) {
     const lost = filesOf(run).find((name) => !existsSync(join(path, name)));
     if (lost !== undefined)
-      throw new UsageError(`${join(path, lost)}: missing; allowed: a shard's folder with all of its files`);
+      throw new UsageError(`${join(path, lost)}: missing; copy the shard's folder with all of its files`);
   }
   const folder = await SweepFolder.create(out, whole, words, cwd);
   if (campaignOf(planIn(folder.results.path)) !== campaignOf(whole))
-    throw new UsageError(`--out ${out}: the folder has a sweep of other protocols; allowed: an absent or empty folder`);
+    throw new UsageError(`--out ${out}: the folder has a sweep of other protocols; name a new or empty folder`);
   if (differencesOf(planIn(folder.results.path), whole).length > 0)
-    throw new UsageError(`--out ${out}: the folder has a sweep of another version; allowed: an absent or empty folder`);
+    throw new UsageError(`--out ${out}: the folder has a sweep of another version; name a new or empty folder`);
   for (const { path, index, run } of runs) {
     for (const name of filesOf(run)) folder.results.write(name, readFileSync(join(path, name), "utf8"));
     folder.adopt(index, run);

@@ -158,7 +158,7 @@ export const refuseHiddenAxes = ({ flags, axes }: Merged, modules: Modules): voi
       const label = texts.find((text) => own.some((each) => each !== text));
       if (label === undefined) continue;
       throw new UsageError(
-        `--${setting === undefined ? "vary" : "set"} ${name}=${own.join(",")}: would also hold in the runs that are labelled ${key}=${label}; allowed: only one of the two, or varying NAME.${key} for single protocols`,
+        `--${setting === undefined ? "vary" : "set"} ${name}=${own.join(",")}: would also hold in the runs that are labelled ${key}=${label}; give only one of the two, or vary NAME.${key} for single protocols`,
       ).about(name);
     }
 };

@@ -89,7 +89,9 @@ const alone = ({ flags, vary }: SweepFlags): SweepFlags => {
 };
 
 const sweepWithLists = async (given: SweepFlags, file: PlanFile | null, cwd: string): Promise<SweepPlan> => {
-  const missing = new UsageError("--vary is missing: allowed: KEY=LIST, such as conflict=0,0.1,1, or --plan NAME|FILE");
+  const missing = new UsageError(
+    "--vary is missing: say what to vary, as in --vary conflict=0,0.1,1, or give a --plan from paxbench list plans",
+  );
   const variesNothing = file === null && given.vary.length === 0;
   if (variesNothing && !mayHaveLists(given)) throw missing;
   // Only a refusal turns a list into an axis, so a value that is valid with its commas keeps its meaning.
@@ -162,7 +164,7 @@ const sweepWith = async (given: SweepFlags, loaded: PlanFile | null, cwd: string
   const asked = file && withPair(askedOf(file, axes, points), file, points[0]!.plan, typedKeys.includes("protocol"));
   if (asked?.latencyBoundMs !== undefined && points.some(({ plan }) => plan.openLoop !== null))
     throw new UsageError(
-      `--rate: the latencyBound of plan ${name} is for a closed loop; allowed: no rate, or paxbench saturate`,
+      `--rate: the latencyBound of plan ${name} is for a closed loop; omit --rate, or use paxbench saturate`,
     ).about("rate");
   const searches = asked?.latencyBoundMs !== undefined && !typedKeys.includes("clients");
   return { name, ...(asked && { asked }), ...(searches && { searches }), axes, points, ...(timers && { timers }) };
@@ -247,7 +249,7 @@ const refuseRepeatedSeeds = (axes: readonly Axis[], flags: RunFlags): void => {
     ).about("paired", "seed");
   if (variesSeed && parseWhole(flags.repeat) !== 1) {
     throw new UsageError(
-      `--repeat ${flags.repeat}: each repeat takes the next seed, which --vary seed has, too, and one run would count twice; allowed: one of them`,
+      `--repeat ${flags.repeat}: each repeat takes the next seed, which --vary seed has, too, and one run would count twice; give only one of them`,
     ).about("repeat", "seed");
   }
 };
@@ -360,7 +362,7 @@ const planOfPoint = async (
     const location = typedKeys.some(isSubject) ? undefined : file?.locationOf(keysIn(file).find(isSubject));
     // A varied key that resembles no option may have been meant as a flag.
     if (error instanceof UnknownOption && Object.hasOwn(varied, subject) && didYouMean(subject, error.known) === "")
-      error.message = `no flag or option ${subject}; allowed: protocol, ${[...variedFlags, ...error.known.toSorted()].join(", ")}`;
+      error.message = `no flag or option ${subject}${didYouMean(subject, ["protocol", ...variedFlags])}; see paxbench sweep --help, or paxbench list options`;
     throw atPoint(error, texts, location);
   }
 };

@@ -51,7 +51,7 @@ export const refuseOtherOptions = (first: Shard, second: Shard): void => {
   });
   const { key, values } = differences[0]!;
   throw new UsageError(
-    `${first[0]} and ${second[0]}: only one ran with ${key}=${values[repeated]}; allowed: shards with the same options: repeat ${path} with ${[...new Set(flags)].join(" ")}`,
+    `${first[0]} and ${second[0]}: only one ran with ${key}=${values[repeated]}; all shards need the same options: repeat ${path} with ${[...new Set(flags)].join(" ")}`,
   );
 };
 

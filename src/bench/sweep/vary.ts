@@ -67,7 +67,8 @@ const fixed: readonly string[] = [
  */
 export const parseAxis = (text: string, shadowed: readonly string[] = []): Axis => {
   const [, key, list] = /^([^=]+)=(.*)$/s.exec(text)?.map((part) => part.trim()) ?? [];
-  if (key === undefined || list === undefined) throw new UsageError(`--vary ${text}: allowed: KEY=VALUE,VALUE,…`);
+  if (key === undefined || list === undefined)
+    throw new UsageError(`--vary ${text}: give a name and its values, as in --vary clients=1,4,16`);
   const problem = problemOfKey(key);
   if (problem !== null) throw new UsageError(`--vary ${text}: ${problem}`);
   const values = valuesOf(list.split(","));
@@ -105,7 +106,7 @@ const rangeOf = (text: string): readonly string[] | string | null => {
   const [, from, fromUnit, to, toUnit, step, stepUnit] = rangeSyntax.exec(text) ?? [];
   if (from === undefined || to === undefined) return null;
   const [unit = "", otherUnit] = new Set([fromUnit, toUnit, stepUnit].filter(Boolean));
-  if (otherUnit !== undefined) return "allowed: one unit for all of its numbers";
+  if (otherUnit !== undefined) return "use one unit for all of its numbers";
   const decimals = Math.max(...[from, to, step ?? ""].map((number) => number.split(".")[1]?.length ?? 0));
   if (step === undefined && decimals > 0) return "a range of fractions needs a step, as in 0..0.5:0.1";
   // Counting in whole numbers avoids values such as 0.30000000000000004.

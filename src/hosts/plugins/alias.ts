@@ -17,9 +17,8 @@ export const aliased = (typed: string): Aliased => {
   if (!fileName.holds(alias))
     throw new UsageError(`--protocol ${typed}: "${alias}" is not an alias; allowed: ${fileName.allowed}`);
   if (reservedAliases().includes(alias))
-    throw new UsageError(`--protocol ${typed}: ${alias} is built in; allowed: another alias`);
-  if (spec === "")
-    throw new UsageError(`--protocol ${typed}: the alias stands for nothing; allowed: ${alias}=PROTOCOL`);
+    throw new UsageError(`--protocol ${typed}: ${alias} is built in; choose another alias`);
+  if (spec === "") throw new UsageError(`--protocol ${typed}: the alias stands for nothing; write ${alias}=PROTOCOL`);
   return { alias, spec };
 };
 

@@ -33,7 +33,7 @@ export const loadMachine = async (url: string): Promise<Machine> => {
   try {
     new Instance(machine, new Instance(machine).snapshot()).snapshot();
   } catch (error) {
-    throw new UsageError(`${(error as Error).message}; allowed: snapshots that are JSON or a Uint8Array`);
+    throw new UsageError(`${(error as Error).message}; snapshots must be JSON or a Uint8Array`);
   }
   return machine;
 };

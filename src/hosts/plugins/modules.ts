@@ -8,7 +8,7 @@ import { isAbsolute, join, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 // oxlint-disable-next-line import/no-unassigned-import -- it lets plug-ins lie anywhere, in each thread that loads them
 import "../../../bin/register.js";
-import { didYouMean } from "../../sdk/text/did-you-mean.ts";
+import { allowedNames, didYouMean } from "../../sdk/text/did-you-mean.ts";
 import { UsageError } from "../../sdk/core/errors.ts";
 import type { Option } from "../../sdk/core/option.ts";
 import type { Protocol } from "../../sdk/core/protocol.ts";
@@ -93,13 +93,15 @@ export const resolvePlugin = (kind: PluginKind, spec: string, cwd: string): stri
     const meant = spelled(spec, kind === "protocol" ? [...builtIn, ...listPlugins("yardstick")] : builtIn);
     if (meant !== undefined) return resolvePlugin(kind, meant, cwd);
     if (sets.includes(spec))
-      throw new UsageError(`"${spec}" is a set of protocols; allowed here: one, such as ${protocolSets.get(spec)![0]}`);
+      throw new UsageError(
+        `"${spec}" is a set of protocols; name one protocol here, such as ${protocolSets.get(spec)![0]}`,
+      );
     const isPath = spec !== "" && existsSync(resolve(cwd, spec));
     if (isPath && /\.[cm]?[jt]s$/.test(spec)) return resolvePlugin(kind, `./${spec}`, cwd);
     const hint = isPath ? ` (did you mean ./${spec}?)` : didYouMean(spec, [...builtIn, ...sets]);
-    throw new UsageError(`unknown ${kind} "${spec}"${hint}: allowed: ${builtIn.join(", ")}, a path or a package`).about(
-      kind,
-    );
+    throw new UsageError(
+      `unknown ${kind} "${spec}"${hint}; ${allowedNames(builtIn, `${kind}s`, "a path, a package")}`,
+    ).about(kind);
   }
 };
 
@@ -288,14 +290,14 @@ export const loadDefault = async (
   }
   const found = module.default;
   if (found === undefined)
-    throw new UsageError(`${where} has no default export; allowed: a module that exports its ${kind} as the default`);
+    throw new UsageError(`${where} has no default export; the module must export its ${kind} as the default`);
   for (const [name, { allowed, holds }] of Object.entries(shape)) {
     if (isObject(found) && holds(found[name])) continue;
     throw new UsageError(`the default export of ${where} is not a valid ${kind}: "${name}" has to be ${allowed}`);
   }
   // Plain objects and the readers of results drop this key, so such an option would never get its value.
   if (isObject(found) && isObject(found["options"]) && Object.hasOwn(found["options"], "__proto__"))
-    throw new UsageError(`${where}: has an option named __proto__; allowed: any other name`);
+    throw new UsageError(`${where}: has an option named __proto__; rename it`);
   return found;
 };
 

@@ -22,7 +22,7 @@ export const withFiles = ({ name: owner, options }: Workload, values: object): o
   const read: Record<string, unknown> = { ...values };
   for (const [name, option] of filesOf(options)) {
     const file = read[name] as string;
-    if (file === "") throw new UsageError(`${owner}: ${name} is missing: allowed: --set ${name}=FILE`);
+    if (file === "") throw new UsageError(`${owner}: ${name} is missing: add --set ${name}=FILE`);
     const { conversion } = option;
     read[name] =
       conversion === undefined

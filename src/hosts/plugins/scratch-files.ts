@@ -64,7 +64,7 @@ export const converted = (key: string, file: string, convert: (scratch: Scratch)
   if (known !== undefined && (versions.get(key) ?? version) === version) return scratchOf(known);
   if (drained.has(file))
     throw new UsageError(
-      `${file}: a pipe can be read only once; allowed: a file, if the runs read it with different options`,
+      `${file}: a pipe can be read only once; use a file if the runs read it with different options`,
     );
   const handles: Handles = {};
   try {
@@ -108,7 +108,7 @@ const writing = <T>(write: () => T): T => {
   } catch (error) {
     const { code = String(error) } = error as NodeJS.ErrnoException;
     throw new UsageError(
-      `cannot write a temporary copy in ${tmpdir()} (${code}); allowed: a folder with free space in TMPDIR`,
+      `cannot write a temporary copy in ${tmpdir()} (${code}); set TMPDIR to a folder with free space`,
     );
   }
 };

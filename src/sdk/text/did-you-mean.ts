@@ -1,8 +1,26 @@
+import { readFileSync } from "node:fs";
+import { folded } from "../core/spelling.ts";
+
+/** Maps what people commonly call a thing to its name here, because the closest spelling may be something else. */
+let otherNames: Readonly<Record<string, string>> | undefined;
+
+/** Returns the end of a refusal: the names if they are few, and otherwise the command that lists their `category`. */
+export const allowedNames = (names: readonly string[], category: string, otherwise: string): string =>
+  names.join(", ").length <= 60
+    ? `allowed: ${names.join(", ")}, or ${otherwise}`
+    : `give ${otherwise} or a name from paxbench list ${category}`;
+
 /**
  * Returns " (did you mean raft?)" if `word` is close to one of `names`, begins one or ends a few, and otherwise "".
  */
 export const didYouMean = (word: string, names: readonly string[], maxEdits = Infinity): string => {
   const typed = word.slice(0, 100).toLowerCase();
+  otherNames ??= JSON.parse(readFileSync(new URL("../../catalog/other-names.json", import.meta.url), "utf8")) as Record<
+    string,
+    string
+  >;
+  const ours = otherNames[folded(typed)];
+  if (ours !== undefined && names.includes(ours)) return ` (did you mean ${ours}?)`;
   if (typed !== "" && names.includes(`${word}s`)) return ` (did you mean ${word}s?)`;
   // The word may name a family. The shortest member is last, because the user would have typed a few more letters.
   const family = names.filter((name) => name.toLowerCase().endsWith(typed)).sort((a, b) => b.length - a.length);

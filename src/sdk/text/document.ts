@@ -71,7 +71,7 @@ const parsed = (text: string, reading: Reading): Parsed | SyntaxProblem => {
     const json = /^\s*(?:[{[]|\/[/*])/.test(text) ? parsedJson(text, reading) : null;
     if (json !== null && !("what" in json)) return json;
     const curly = text.search(/[“”„‘][^“”’\n]{0,200}[“”’] ?[:,}\]]/);
-    if (curly >= 0 && json !== null) return { offset: curly, what: 'curly quotes; allowed: straight ones, "…"' };
+    if (curly >= 0 && json !== null) return { offset: curly, what: 'curly quotes; use straight ones, "…"' };
     // YAML accepts more than JSON: unquoted keys, single quotes and # comments.
     const yaml = parsedYaml(text, reading);
     return "what" in yaml ? (json ?? yaml) : yaml;
@@ -91,7 +91,7 @@ const isDeeper = (value: unknown, levels: number): boolean =>
 
 const twice = (offset: number, key: string): SyntaxProblem => ({
   offset,
-  what: `${excerpt(key)} is given twice; allowed: each field once`,
+  what: `${excerpt(key)} is given twice; give each field once`,
 });
 
 const jsonErrors: Partial<Record<ReturnType<typeof printParseErrorCode>, string>> = {
@@ -151,16 +151,16 @@ const offsetInJson = (text: string, path: Path): number | undefined => {
   return found;
 };
 
-const indented = "allowed: the same indentation for all fields of a mapping";
+const indented = "use the same indentation for all fields of a mapping";
 const yamlErrors: Partial<Record<Yaml.ErrorCode, string>> = {
-  TAB_AS_INDENT: "a tab indents this line; allowed: spaces",
+  TAB_AS_INDENT: "a tab indents this line; use spaces",
   BAD_INDENT: `the line is out of line, or a bracket before it is not closed; ${indented}`,
-  BLOCK_AS_IMPLICIT_KEY: `a second colon, or the next line is indented too far; allowed: a text in quotes`,
+  BLOCK_AS_IMPLICIT_KEY: `a second colon, or the next line is indented too far; put a text that has a colon in quotes`,
   MULTILINE_IMPLICIT_KEY: 'the line has no colon and space behind its name; allowed: "name: value" and # comments',
   MISSING_CHAR: `a quote, comma, colon, space or dash is missing here; allowed: JSON or YAML`,
   BAD_DQ_ESCAPE: "a backslash between double quotes is not doubled; allowed: \\\\, or single quotes",
-  BAD_SCALAR_START: "a value begins with a sign that YAML keeps for itself; allowed: the value in quotes",
-  MULTIPLE_DOCS: "a second document begins here; allowed: one a file",
+  BAD_SCALAR_START: "a value begins with a sign that YAML keeps for itself; put the value in quotes",
+  MULTIPLE_DOCS: "a second document begins here; put each document in its own file",
 };
 
 const parsedYaml = (text: string, reading: Reading): Parsed | SyntaxProblem => {

@@ -7,18 +7,18 @@ import { notice } from "./notices.ts";
 
 /** The first bytes, as Latin-1, of files that users mistake for text. */
 const noText: readonly (readonly [string, string])[] = [
-  ["\x1f\x8b", "compressed with gzip; allowed: the text in it"],
-  ["\x28\xb5\x2f\xfd", "compressed with zstd; allowed: the text in it"],
-  ["\xfd7zXZ", "compressed with xz; allowed: the text in it"],
-  ["\x04\x22\x4d\x18", "compressed with lz4; allowed: the text in it"],
-  ["BZh91AY&SY", "compressed with bzip2; allowed: the text in it"],
+  ["\x1f\x8b", "compressed with gzip; decompress it first"],
+  ["\x28\xb5\x2f\xfd", "compressed with zstd; decompress it first"],
+  ["\xfd7zXZ", "compressed with xz; decompress it first"],
+  ["\x04\x22\x4d\x18", "compressed with lz4; decompress it first"],
+  ["BZh91AY&SY", "compressed with bzip2; decompress it first"],
   ["PK\x03\x04", "a ZIP archive, as .xlsx and .ods are; allowed: text, such as a sheet saved as CSV"],
   ["\xd0\xcf\x11\xe0", "an Office document; allowed: text, such as a sheet saved as CSV"],
   ["%PDF", "a PDF; allowed: plain text"],
   ["{\\rtf", "rich text (RTF); allowed: plain text"],
   ["\xff\xfe\0\0", "in UTF-32; allowed: UTF-8 and UTF-16"],
   ["\0\0\xfe\xff", "in UTF-32; allowed: UTF-8 and UTF-16"],
-  ["version https://git-lfs", "a pointer of Git LFS; allowed: the file itself, which git lfs pull fetches"],
+  ["version https://git-lfs", "a pointer of Git LFS; fetch the file itself with git lfs pull"],
 ];
 
 /** Returns the file's UTF-16 byte order, or null if it is not UTF-16. Throws a `UsageError` if it is not text. */
@@ -95,6 +95,6 @@ export class LineDecoder {
     }
     if (isValid === this.#isUtf8) return text;
     const [bad, good] = isValid ? [this.#decidedBy, line] : [line, this.#decidedBy];
-    throw new UsageError(`${this.#file}:${bad}: not UTF-8, though line ${good} is; allowed: one encoding a file`);
+    throw new UsageError(`${this.#file}:${bad}: not UTF-8, though line ${good} is; save the file in one encoding`);
   }
 }

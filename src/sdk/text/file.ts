@@ -117,7 +117,9 @@ function* withoutUtf16(file: string, chunks: Generator<Buffer, void>): Generator
     try {
       return Buffer.from(decoder!.decode(chunk, { stream: chunk !== undefined }));
     } catch {
-      throw new UsageError(`${file}: begins as UTF-16, and is cut off or goes on otherwise; allowed: one encoding`);
+      throw new UsageError(
+        `${file}: begins as UTF-16, but is cut off or continues in another encoding; save the file in one encoding`,
+      );
     }
   };
   for (const chunk of chunks) {

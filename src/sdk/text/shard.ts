@@ -55,11 +55,11 @@ export const missingShards = (folders: readonly ShardFolder[]): string | null =>
   for (const { path, shard, campaign } of folders) {
     if (campaign !== first.campaign || shard.of !== first.shard.of)
       throw new UsageError(
-        `${path}: is a shard of another campaign than ${first.path}; allowed: shards of one command that differ in the K of --shard K/N alone`,
+        `${path}: is a shard of another campaign than ${first.path}; merge only shards whose commands differ in nothing but the K of --shard K/N`,
       );
     const same = paths.get(shard.part);
     if (same !== undefined)
-      throw new UsageError(`${path}: is shard ${shardText(shard)}, as ${same} is; allowed: each shard once`);
+      throw new UsageError(`${path}: is shard ${shardText(shard)}, as ${same} is; give each shard once`);
     paths.set(shard.part, path);
   }
   const missing = Array.from({ length: first.shard.of }, (_, index) => index + 1).filter((part) => !paths.has(part));

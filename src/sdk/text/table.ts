@@ -119,8 +119,6 @@ const rowsOf = (file: string, text: string, delimiter: string, before: number): 
     return rows;
   } catch (error) {
     if (!(error instanceof CsvError)) throw error;
-    throw new UsageError(
-      `${file}:${(rows.at(-1)?.line ?? before) + 1}: a quote is not closed; allowed: cells with both, or none`,
-    );
+    throw new UsageError(`${file}:${(rows.at(-1)?.line ?? before) + 1}: a quote is not closed; close or remove it`);
   }
 };

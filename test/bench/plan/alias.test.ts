@@ -67,15 +67,15 @@ describe("one line tells of", () => {
     ["no alias", "=./raft.ts", /^--protocol =\.\/raft\.ts: "" is not an alias; allowed: a word of letters/],
     ["an alias with a space", "x y=raft", /^--protocol x y=raft: "x y" is not an alias/],
     ["an alias that is given twice", "a=./raft.ts,a=./a=b.ts", /^--protocol: .* are both named "a", /],
-    ["a comma", "a,b=raft", /^unknown protocol "a": allowed: /],
+    ["a comma", "a,b=raft", /^unknown protocol "a"; give a path/],
     ["a built-in protocol's name", "epaxos=./raft.ts", /^--protocol epaxos=\.\/raft\.ts: epaxos is built in; /],
     ["an external system's name", "etcd=./raft.ts", /^--protocol etcd=\.\/raft\.ts: etcd is an external system; /],
     ["an external system with an alias", "x=etcd", /^--protocol x=etcd: etcd is external and keeps its name; /],
-    ["an alias of nothing", "x=", /^--protocol x=: the alias stands for nothing; allowed: x=PROTOCOL$/],
+    ["an alias of nothing", "x=", /^--protocol x=: the alias stands for nothing; write x=PROTOCOL$/],
     [
       "two variants without an alias",
       "./a=b.ts,./raft.ts",
-      /are both named "raft", .*; allowed: an alias, such as other=/,
+      /are both named "raft", .*; give one of them an alias, such as other=/,
     ],
   ];
   it.each(cases)("%s", async (_, protocol, message) => {

@@ -117,9 +117,9 @@ describe("mistakes", () => {
       changed({ loads: "loads: [127.0.0.1:65536]" }),
       /:4:9: loads\.0: 127\.0\.0\.1:65536 is not an address/,
     ],
-    ["no replicas", changed({ replicas: "" }), /: replicas: missing; allowed: /],
+    ["no replicas", changed({ replicas: "" }), /: replicas: missing; give one list/],
     ["an empty list of replicas", changed({ replicas: "replicas: []" }), /:3:11: replicas: /],
-    ["a number of replicas without discovery", changed({ replicas: "replicas: 3" }), /or --discovery$/],
+    ["a number of replicas without discovery", changed({ replicas: "replicas: 3" }), /or use --discovery$/],
     ["no loads without discovery", changed({ loads: "" }), /loads: missing/],
     ["an empty list of loads", changed({ loads: "loads: []" }), /:4:8: loads: /],
     [
@@ -137,12 +137,12 @@ describe("mistakes", () => {
     [
       "one address twice",
       changed({ loads: "loads: [127.0.0.1:7002]" }),
-      /: 127\.0\.0\.1:7002 is given twice; allowed: one node an address$/,
+      /: 127\.0\.0\.1:7002 is given twice; give each node its own address$/,
     ],
     [
       "a protocol that there is not",
       changed({ protocol: "protocol: craft" }),
-      /: unknown protocol "craft" \(did you mean raft\?\): allowed: .*raft/,
+      /: unknown protocol "craft" \(did you mean raft\?\); .*paxbench list protocols/,
     ],
     ["a protocol that is not at its path", changed({ protocol: "protocol: ./mine" }), /: no protocol at \.\/mine: /],
     [
@@ -159,7 +159,7 @@ describe("mistakes", () => {
     [
       "another machine in the clear",
       changed({ replicas: "replicas: [127.0.0.1:7000, 10.0.0.2:7000]" }),
-      /: 10\.0\.0\.2 is not this machine, and what goes there is in the clear; allowed with tls, or with insecure: true$/,
+      /: 10\.0\.0\.2 is not this machine, and traffic to it would not be encrypted; allowed with tls, or with insecure: true$/,
     ],
   ];
   it.each(cases)("%s", async (_, text, message) => {

@@ -305,9 +305,7 @@ test.each([
   `${field}  B: {C: 60} # one-way`,
   `unit: s\n${field}`,
 ])("%j is refused with the flags that settle it", (text) => {
-  expect(() => read(text)).toThrow(
-    /whether the delays are .*; allowed: .*--topology-fields (?:unit=ms|kind=round-trip)/,
-  );
+  expect(() => read(text)).toThrow(/whether the delays are .*; use .*--topology-fields (?:unit=ms|kind=round-trip)/);
   expect([read(text, "unit=ms,kind=round-trip"), read(text, "unit=us", true)]).toEqual([60, 0.12]);
 });
 

@@ -128,11 +128,11 @@ test("a folder of ping files has the averages; one file alone is a row", () => {
     ],
   });
   expect(readTopology(join(folder, "a.dat"))).toEqual(readTopology(folder));
-  expect(() => readTopology(saved("39/40/43/0.8:b", "a.dat"))).toThrow(/the pings of one site; allowed: a folder/);
+  expect(() => readTopology(saved("39/40/43/0.8:b", "a.dat"))).toThrow(/the pings of one site; give a folder/);
 });
 
 test.each([
-  [",A,B\nA,0,40500\nB,40500,0", /as if they were in µs; allowed: a unit such as/],
+  [",A,B\nA,0,40500\nB,40500,0", /as if they were in µs; put a unit such as/],
   [";A;B\nA;0;1,234\nB;1,234;0", /file:2: the comma of 1,234 may separate thousands or decimals/],
   [",A,B\nA,0,40,5\nB,40,5,0", /file:2: 4 cells in this row; allowed: 3; a comma within a number/],
   [",A,B,C\nA,0,1,2\nB,1,3\nC,2,3,0", /file:3: 3 cells in this row/],

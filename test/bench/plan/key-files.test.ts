@@ -42,7 +42,7 @@ test.each([
 ])("refused: %s", async (message, spoil) => {
   const error = await start(spoil).catch((thrown) => thrown);
   expect(error).toBeInstanceOf(UsageError);
-  expect(error.message).toMatch(new RegExp(`^.*${message}.*; allowed: .*$`));
+  expect(error.message).toMatch(new RegExp(`^.*${message}.*; (use|give|name) .*$`));
 });
 
 test("nodes and journals with other keys belong to another cluster", async () => {

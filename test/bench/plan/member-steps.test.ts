@@ -42,7 +42,7 @@ test.each<readonly [string, number, readonly Fault[]]>([
   ],
 ])("refused: %s", (refused, replicas, faults) => {
   const expected =
-    refused === "none" ? refused : `--scenario s: ${refused} leaves no member; allowed: replacing the last one`;
+    refused === "none" ? refused : `--scenario s: ${refused} leaves no member; replace the last member instead`;
   expect(refusal(replicas, ...faults)).toBe(expected);
 });
 

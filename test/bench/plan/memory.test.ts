@@ -42,7 +42,7 @@ test.each<[number, Partial<RunFlags>, number]>([
 test.each(["sim", "inproc", "tcp"])("%s refuses a million records only on a small machine", async (transport) => {
   const plan = await withRecords(1e6, { transport });
   expect(() => refuseTooLarge(plan, 3072 * mebibyte, Infinity)).toThrow(
-    /^ycsb: 1000000 records on 3 replicas may need \d+ MiB of memory, and 3072 MiB are usable here; allowed/,
+    /^ycsb: 1000000 records on 3 replicas may need \d+ MiB of memory, and 3072 MiB are usable here; use fewer/,
   );
   expect(() => refuseTooLarge(plan, 8192 * mebibyte, 2048 * mebibyte)).not.toThrow();
 });

@@ -38,9 +38,9 @@ describe("a mistake is told in one line that says what, where, and what is allow
     [
       "unknown protocol",
       { protocol: ["nope"] },
-      /^unknown protocol "nope": allowed: abd, atlas, .*, a path or a package$/,
+      /^unknown protocol "nope"; give a path, a package or a name from paxbench list protocols$/,
     ],
-    ["unknown workload", { workload: "nope" }, /^unknown workload "nope": allowed: bank, conflict/],
+    ["unknown workload", { workload: "nope" }, /^unknown workload "nope"; .* paxbench list workloads$/],
     [
       "conflict above 1",
       { conflict: "1.5" },
@@ -85,17 +85,17 @@ describe("a mistake is told in one line that says what, where, and what is allow
       { leader: "3" },
       /^--leader 3: allowed: a site \(S0, S1, S2\) or a replica in 0\.\.2, or best or worst$/,
     ],
-    [
-      "an option nobody has",
-      { set: ["foo=1"] },
-      /^--set foo: nothing here has this option; allowed: .*batch, .*conflict, /,
-    ],
+    ["an option nobody has", { set: ["foo=1"] }, /^--set foo: this run has no such option; see paxbench list options/],
     [
       "an option's value",
       { set: ["heartbeat=soon"] },
       /^raft: heartbeat=soon: allowed: milliseconds, a whole number in 1\.\./,
     ],
-    ["an option without value", { set: ["heartbeat"] }, /^--set heartbeat: allowed: name=value$/],
+    [
+      "an option without value",
+      { set: ["heartbeat"] },
+      /^--set heartbeat: give a name and a value, as in --set batch=64$/,
+    ],
     ["an option given twice", { set: ["batch=1", "batch=2"] }, /^--set batch=2: batch is given twice$/],
     ["options that contradict each other", { set: ["heartbeat=500", "electionTimeout=400"] }, /electionTimeout/],
     [
@@ -106,7 +106,7 @@ describe("a mistake is told in one line that says what, where, and what is allow
     [
       "an unknown topology",
       { topology: "moon" },
-      /^--topology moon: no such name or file; allowed: lan, .*epaxos5-aws-2020, /,
+      /^--topology moon: no such name or file; .* paxbench list topologies$/,
     ],
     [
       "a topology that is not square",
@@ -190,7 +190,7 @@ describe("a mistake is told in one line that says what, where, and what is allow
     [
       "a site for nothing",
       { topology: placed("idle.json", { replicas: ["A"], clients: ["B"] }) },
-      /idle\.json:1:\d+: sites\.2: site C has neither a replica nor clients; allowed:/,
+      /idle\.json:1:\d+: sites\.2: site C has neither a replica nor clients; name it/,
     ],
     [
       "more replicas than sites for them",
@@ -205,7 +205,7 @@ describe("a mistake is told in one line that says what, where, and what is allow
     [
       "clients elsewhere, in real time",
       { topology: placed("far.json", { clients: ["C"] }), transport: "inproc" },
-      /^--topology .*far\.json: says which sites have clients; allowed with --transport sim/,
+      /^--topology .*far\.json: says which sites have clients, .*; allowed with --transport sim/,
     ],
     [
       "a site for more replicas than there may be",
@@ -280,7 +280,7 @@ describe("a mistake is told in one line that says what, where, and what is allow
     [
       "an unknown scenario",
       { scenario: "moon" },
-      /^--scenario moon: no such name or file; allowed: .*follower-crash, /,
+      /^--scenario moon: no such name or file; .* paxbench list scenarios$/,
     ],
     [
       "a scenario with another replica",
@@ -341,7 +341,7 @@ describe("a mistake is told in one line that says what, where, and what is allow
     [
       "a journal for threads",
       { transport: "inproc", durability: "fsync" },
-      /^--durability fsync: inproc keeps no journal/,
+      /^--durability fsync: replicas in threads keep no journal/,
     ],
     [
       "two protocols of one name",
@@ -359,7 +359,7 @@ describe("a mistake is told in one line that says what, where, and what is allow
     [
       "a module without default export",
       { protocol: [file("empty.ts", "export const x = 1;")] },
-      /empty\.ts has no default export; allowed: a module that exports its protocol as the default$/,
+      /empty\.ts has no default export; the module must export its protocol as the default$/,
     ],
   ];
   it.each(cases)("%s", async (_, given, message) => {

@@ -135,7 +135,7 @@ describe("the sets of protocols", () => {
   });
 
   it("are refused where one protocol is needed", async () => {
-    await expect(planned("x=leaders")).rejects.toThrow(/^"leaders" is a set of protocols; allowed here: one/);
+    await expect(planned("x=leaders")).rejects.toThrow(/^"leaders" is a set of protocols; name one/);
   });
 });
 

@@ -78,10 +78,10 @@ describe("gaps", () => {
     [
       {},
       "",
-      /no delay between A and D \(nor between D and B, F\); allowed: a delay in either direction, or --sites without D$/,
+      /no delay between A and D \(nor between D and B, F\); add a delay in either direction, or use --sites without D$/,
     ],
     [{ sites: "A,E,F" }, "", /no delay between E and F; /],
-    [{ replicas: "3" }, "@D", /no delay between A and D .* or clients without D$/],
+    [{ replicas: "3" }, "@D", /no delay between A and D .* or use clients without D$/],
   ])("a gap between used sites is refused: %j %s", (flags, clients, message) =>
     expect(read(table, flags, clients)).rejects.toThrow(message),
   );
@@ -120,11 +120,7 @@ describe("fields", () => {
   test.each([
     [`p50_loss,from,to,score${rows}`, "delay=score", /file:1: delay is missing, and p50_loss, score are not used; /],
     [`stamp,from,peer,rtt${rows}`, "to=peer", /file:1: to is missing, and stamp, peer are not used; /],
-    [
-      `ping,from,to,rtt${rows}`,
-      "delay=4",
-      /delay could be any of ping, rtt; allowed: .* --topology-fields delay=ping$/,
-    ],
+    [`ping,from,to,rtt${rows}`, "delay=4", /delay could be any of ping, rtt; choose .* --topology-fields delay=ping$/],
     [`src_id,src_name,dst,rtt${rows}`, "from=src_name", /from could be any of src_id, src_name; /],
     [`min_rtt,from,to,typical${rows}`, "delay=typical", /delay is missing, and min_rtt, typical are not used; /],
     [`from,to,km${rows.replaceAll("1,", "")}`, "delay=km", /km is not used; allowed: --topology-fields delay=km, or /],
@@ -188,7 +184,7 @@ describe("--one-way", () => {
 describe("what the numbers of a list of pairs are", () => {
   test("rows of different quantities or statistics are not combined", async () => {
     await expect(read("from,to,name,value\nA,B,rtt,30\nA,B,loss,1")).rejects.toThrow(
-      /the rows differ in name \(rtt, loss\); allowed: /,
+      /the rows differ in name \(rtt, loss\); keep only/,
     );
     await expect(read("from,to,percentile,rtt\nA,B,50,30\nA,B,99,80")).rejects.toThrow(
       /differ in percentile \(50, 99\)/,

@@ -142,7 +142,10 @@ test.each(Object.entries(samples))("%s", async (_, { content, read, optional = [
       if (key === field && (isEverywhere || isTable || mapping === chosen)) change(mapping, field, name);
     const result = await resultOf(changed, isYaml).catch((error: unknown) => error);
     if (!(result instanceof UsageError)) return isDeepStrictEqual(result, expected);
-    return /^[^\n]*(?:allowed|exactly one of)[^\n]*$/.test(result.message) && result.message.includes(name ?? "");
+    return (
+      /^[^\n]*(?:allowed|; (?:add|choose|give|keep|name|put|use) |exactly one of)[^\n]*$/.test(result.message) &&
+      result.message.includes(name ?? "")
+    );
   });
   await fc.assert(property, { seed: 53, numRuns: 60 });
 });

@@ -70,7 +70,7 @@ describe("says what is wrong, and where", () => {
     ["partition: [0, 1]", /:3:27: steps\.0\.partition\.0: allowed: a list of groups of replicas/],
     ["partition: []", /:3:26: steps\.0\.partition: allowed: a list of groups/],
     ["partition: [[0], []]", /:3:32: steps\.0\.partition\.1: allowed: a list of groups/],
-    ["partition: [[0, 1], [VA]]", /:3:36: steps\.0\.partition\.1\.0: replica 1 is named twice: allowed: each/],
+    ["partition: [[0, 1], [VA]]", /:3:36: steps\.0\.partition\.1\.0: replica 1 is named twice: name each/],
     ["wipe: all", /steps\.0\.wipe: no replica "all"/],
     ["isolate: follower3", /steps\.0\.isolate: no replica "follower3"/],
     [
@@ -114,7 +114,7 @@ describe("a file of another form, YAML or JSON", () => {
     ],
     ["a step that is a word", "name: one\nsteps:\n  - crash\n", /:3:5: steps\.0: is not a mapping of fields/],
     ["a field twice", "name: one\nsteps:\n  - at: 1s\n    crash: 0\n    crash: 1\n", /:5:5: crash is given twice/],
-    ["a tab", "name: one\nsteps:\n\t- { at: 1s, crash: 0 }\n", /:3:1: a tab indents this line; allowed: spaces$/],
+    ["a tab", "name: one\nsteps:\n\t- { at: 1s, crash: 0 }\n", /:3:1: a tab indents this line; use spaces$/],
     ["an alias to nowhere", "name: *who\nsteps: []\n", /: an alias .* has no anchor/],
     ["JSON without a comma", '{ "name": "one",\n "steps": [\n { "at": "1s" "crash": 0 } ] }', /:3:15: /],
     [

@@ -75,9 +75,9 @@ test.each<[Partial<RunFlags>, RegExp]>([
     /has no site "eu-wset-1" \(did you mean eu-west-1\?\); allowed: .* paxbench list aws-33 /,
   ],
   [{ sites: "europe-wst1,asia-est1" }, /fantoch-gcp-20 has no site "europe-wst1" \(did you mean europe-west1\?\)/],
-  [{ sites: "us-east-1,eu-west-1,asia-east1" }, /us-east-1 is a region of AWS and asia-east1 one of GCP; allowed/],
+  [{ sites: "us-east-1,eu-west-1,asia-east1" }, /us-east-1 is a region of AWS and asia-east1 one of GCP; use/],
   [{ sites: "us-east1,eu-west-1,eu-west-2" }, /us-east1 one of GCP \(did you mean us-east-1\?\)/],
-  [{ sites: "Paris,Rome" }, /not regions of AWS, GCP or Azure; allowed: .*paxbench list.* --topology NAME\|FILE$/],
+  [{ sites: "Paris,Rome" }, /not regions of AWS, GCP or Azure; name .*paxbench list.* --topology NAME\|FILE$/],
   [{ sites: "OR,JP,VA" }, /did you mean --topology epaxos/],
   [{ sites: "us-west2,us-south1,us-east4" }, /no site "us-south1"; allowed: .* measured in 2019/],
   [{ sites: "us-west2,europe-west9" }, /no site "europe-west9"; allowed: .* measured in 2019/],
@@ -85,12 +85,12 @@ test.each<[Partial<RunFlags>, RegExp]>([
   [{ sites: "5" }, /did you mean --replicas 5\?/],
   [{ sites: "us-east-1,,eu-west-1" }, /has no site ""/],
   [{ sites: three, scenario: "down@us-west-1" }, /no replica is there; allowed: us-east-1, /],
-  [{ sites: "us-east-1" }, /one site gets one replica; allowed: two sites or more/],
+  [{ sites: "us-east-1" }, /one site gets one replica; name two sites or more/],
   [{ sites: three, replicas: "5" }, /3 sites for --replicas 5; allowed: 5 sites, or no --replicas$/],
   [{ sites: three, replicas: "3", spares: "1" }, /3 sites for --replicas 3 and --spares 1; allowed: 4 sites/],
   [{ sites: three, spares: "3" }, /each spare takes one of the sites/],
   [{ sites: three, leader: "us-west-1" }, /^--leader us-west-1: allowed: a site \(us-east-1, eu-west-1, ap-/],
-  [{ sites: `${three}@sa-east-1` }, /allowed: --topology fantoch-aws-19-2020-06-05@sa-east-1 for clients$/],
+  [{ sites: `${three}@sa-east-1` }, /use --topology fantoch-aws-19-2020-06-05@sa-east-1 for clients$/],
   [{ sites: three, topology: "epaxos5-aws-2020" }, /has no site "us-east-1" \(did you mean --topology fantoch-aws-19/],
   [{ sites: three, topology: "lan" }, /lan has no sites of its own/],
   [{ sites: three, cluster: "cluster.yaml", protocol: [], transport: undefined }, /^--sites with --cluster: /],
@@ -115,7 +115,7 @@ describe("in a sweep", () => {
     [{ sites: "A,B,C", topology: "even-10ms@E", spares: "1" }, [3, 5], 1],
   ])("the refusal of %j with %j replicas shows flags that work", async (flags, sizes, clients) => {
     const refusal = await plansOf(undefined, { ...flags, replicas: sizes.join() }).then(() => "", String);
-    const [, sites, topology] = /allowed: --sites (\S+) .* --topology (\S+)/.exec(refusal.replaceAll("'", ""))!;
+    const [, sites, topology] = /use --sites (\S+) .* --topology (\S+)/.exec(refusal.replaceAll("'", ""))!;
     const plans = await plansOf(undefined, { ...flags, sites, topology });
     expect(plans.map((plan) => [plan.replicas, plan.topology!.clients!.length])).toEqual(
       sizes.map((size) => [size, clients]),

@@ -84,7 +84,7 @@ describe("the ranges of a built-in workload", () => {
   });
 
   test.each([
-    [{ workload: "one-key" }, /^--partitions 4: .* use 1 key in \d+ operations; allowed: at most as many/],
+    [{ workload: "one-key" }, /^--partitions 4: .* use 1 key in \d+ operations; use at most as many/],
     [{ conflict: "1" }, /use 1 key in/],
     [{ workload: "zipf", set: ["keys=3"] }, /use 3 keys in/],
   ])("need a key each: %o", async (flags, message) => {

@@ -31,7 +31,7 @@ test.each([
   [{ crash: { replica: 3, partition: 1 } }, "crash.replica: no replica 3"],
   [{ crash: { manager: 5 } }, "crash.manager: no replica 5"],
   [{ crash: { partition: 1 } }, "crash.replica: missing"],
-  [{ crash: { manager: 0, partition: 1 } }, "allowed: partition or manager, not both"],
+  [{ crash: { manager: 0, partition: 1 } }, "give partition or manager, not both"],
   [{ restart: { replica: 0, partitoin: 1 } }, "no field partitoin"],
   [{ remove: { manager: 0 } }, "the manager keeps its members"],
 ])("%j is refused", (step, text) => expect(complaint(shape, step)).toContain(text));

@@ -110,7 +110,7 @@ describe("an external system in a plan", () => {
     [
       "whose machine is to lose its power",
       { scenario: join(folder, "power.yaml") },
-      /^--scenario x: step 1, crash at 10ms: what a kill leaves is not ours to choose; allowed without unsynced$/,
+      /^--scenario x: step 1, crash at 10ms: paxbench cannot choose what a killed process leaves on disk; allowed without unsynced$/,
     ],
     [
       "at endpoints that are no URLs",
@@ -137,7 +137,7 @@ describe("an external system in a plan", () => {
     [
       "with an option of nobody's",
       { set: ["heartbeat=5"] },
-      /^--set heartbeat: nothing here has this option; allowed: arrivals, ask, batch, conflict,/,
+      /^--set heartbeat: this run has no such option; see paxbench list options/,
     ],
   ];
   it.each(mistakes)("%s: one line", async (_, given, message) => {

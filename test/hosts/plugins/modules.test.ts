@@ -25,12 +25,12 @@ describe("resolvePlugin", () => {
     expect(resolvePlugin("workload", spec, join(outside, folder))).toBe(url);
   });
 
-  const names = listPlugins("workload").join(", ");
+  const remedy = "give a path, a package or a name from paxbench list workloads";
   test.each([
-    ["conflicts", `unknown workload "conflicts" (did you mean conflict?): allowed: ${names}, a path or a package`],
-    ["empty", `unknown workload "empty" (did you mean ./empty?): allowed: ${names}, a path or a package`],
-    ["", `unknown workload "": allowed: ${names}, a path or a package`],
-    ["a-package/inside", `unknown workload "a-package/inside": allowed: ${names}, a path or a package`],
+    ["conflicts", `unknown workload "conflicts" (did you mean conflict?); ${remedy}`],
+    ["empty", `unknown workload "empty" (did you mean ./empty?); ${remedy}`],
+    ["", `unknown workload ""; ${remedy}`],
+    ["a-package/inside", `unknown workload "a-package/inside"; ${remedy}`],
     ["./gone.ts", "no workload at ./gone.ts: there is no such file or folder"],
     ["./empty", "no workload at ./empty: the folder has no index.ts, index.js"],
     ["file://elsewhere/x.js", /^no workload at file:\/\/elsewhere\/x\.js: TypeError: /],
@@ -72,16 +72,13 @@ describe("loading", () => {
     ["throws.js", /^cannot load workload .*throws\.js: TypeError: first line$/],
     ["throws-text.js", /^cannot load workload .*throws-text\.js: just text$/],
     ["missing-import.js", /^cannot load workload .*missing-import\.js: Error: Cannot find module .*gone\.js/],
-    [
-      "no-default.js",
-      /no-default\.js has no default export; allowed: a module that exports its workload as the default$/,
-    ],
+    ["no-default.js", /no-default\.js has no default export; the module must export its workload as the default$/],
     ["number.js", /^the default export of .*number\.js is not a valid workload: "name" has to be a line of text$/],
     [
       "bad-option.js",
       /^the default export of .*bad-option\.js is not a valid workload: "options" has to be an object of options, each with default, doc, allowed and parse$/,
     ],
-    ["proto-option.js", /proto-option\.js: has an option named __proto__; allowed: any other name$/],
+    ["proto-option.js", /proto-option\.js: has an option named __proto__; rename it$/],
     [
       "incomplete.js",
       /^the default export of .*incomplete\.js is not a valid workload: "create" has to be a function$/,

@@ -35,7 +35,7 @@ test("a workload gets what its option makes of the file, beside its other option
 test("what is wrong with the file is told in one line", () => {
   writeFileSync(join(folder, "bad"), "one\n");
   const opened = (text: string) => () => withFiles(lengths, withPaths(lengths, { text, reads: 1 }, folder));
-  expect(opened("")).toThrow(/^lengths: text is missing: allowed: --set text=FILE$/);
+  expect(opened("")).toThrow(/^lengths: text is missing: add --set text=FILE$/);
   expect(opened("none")).toThrow(/^cannot read .*none: there is no such file$/);
   expect(opened("bad")).toThrow(/bad: line 2: empty; allowed: a word$/);
 });

@@ -87,6 +87,6 @@ test("flags name a node, its folder and a group", async () => {
   expect(() => replicaNodeOf({ ...flags, partition: "0" }, shared)).toThrow("share their nodes");
   expect([{ partition: "1" }, { manager: true }].map((group) => wantedGroupOf(group, shared))).toEqual([1, 2]);
   for (const group of [{}, { partition: "0", manager: true }])
-    expect(() => wantedGroupOf(group, shared)).toThrow("allowed: either --partition in 0..1, or --manager");
+    expect(() => wantedGroupOf(group, shared)).toThrow("give either --partition in 0..1, or --manager");
   expect(() => wantedGroupOf({ ...flags, manager: true }, one)).toThrow("c.yaml has no partitions");
 });

@@ -32,7 +32,7 @@ test.each([
   [Buffer.from("BZh61AY&SY"), /compressed with bzip2/],
   [Buffer.from("PK\x03\x04"), /saved as CSV/],
   [Buffer.from([255, 254, 0, 0, 97, 0, 0, 0]), /UTF-32/],
-  [Buffer.from([255, 254, 97, 0, 98]), /UTF-16, and is cut off/],
+  [Buffer.from([255, 254, 97, 0, 98]), /UTF-16, but is cut off/],
 ])("what is no text is named: %#", (bytes, message) => expect(() => readText(saved(bytes))).toThrow(message));
 
 test("the size is looked at before a byte is read", () => {

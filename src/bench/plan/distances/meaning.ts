@@ -83,7 +83,7 @@ export class Meaning {
       const what = first && rival && first.text !== rival.text ? `and ${quoted(rival)} disagree on` : "leaves open";
       const other = rival?.value ?? usual;
       throw new UsageError(
-        `${file}: ${quoted(first ?? rival!)} ${what} whether the delays are ${value} or ${other}; allowed: ${flagFor(value)}, or ${flagFor(other)}`,
+        `${file}: ${quoted(first ?? rival!)} ${what} whether the delays are ${value} or ${other}; use ${flagFor(value)}, or ${flagFor(other)}`,
       );
     }
     for (const each of said.filter((one) => hasNumbers && one.value !== value && one.value !== usual))

@@ -192,7 +192,7 @@ export class Measured {
       const doubt = `${this.file}: most round trips are above ${earthMs} ms, as if they were in µs`;
       if (unit === undefined)
         throw new UsageError(
-          `${doubt}; allowed: a unit such as "rtt µs" or "rtt ms" in a heading, or --topology-fields unit=us`,
+          `${doubt}; put a unit such as "rtt µs" or "rtt ms" in a heading, or use --topology-fields unit=us`,
         );
       if (unit === "ms" && this.hints.unit === undefined) notice(`${doubt}; they are read as ms, as the file says`);
     }

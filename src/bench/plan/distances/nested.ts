@@ -123,7 +123,7 @@ const tableAmong = (fields: Mapping, location: Location, measured: Measured): [s
   const names = keys.map((key) => excerpt(key));
   if (keys.length > 1)
     throw new UsageError(
-      `${location()}: delay could be any of ${someOf(names)}; allowed: a choice, such as ${mappingOf("delay", first)}`,
+      `${location()}: delay could be any of ${someOf(names)}; choose one, as in ${mappingOf("delay", first)}`,
     );
   if (namesOtherQuantity(first) || (!isNamed && "sites" in fields))
     throw missingField(location, "delay", keys, `${mappingOf("delay", first)}, or a field named rttMs`);
@@ -202,7 +202,7 @@ const readRows = (table: Rows, names: string[] | undefined, locationOf: Locator,
       measured.addSite(name, at(name));
   // Rows that are named lists have their columns in the order of those names.
   else if (!Array.isArray(table) && Array.isArray(rows[0]) && Object.keys(table).join() !== measured.sites.join())
-    throw new UsageError(`${locationOf([])}: the rows are not those of sites; allowed: the same order`);
+    throw new UsageError(`${locationOf([])}: the rows are not those of sites; put them in the same order`);
   if (rows.every((row) => Array.isArray(row))) {
     readLists(rows, locationOf, measured);
     return "a matrix";

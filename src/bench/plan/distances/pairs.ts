@@ -115,7 +115,7 @@ const namedColumn = (role: Role, { headings, location }: Listing, taken: readonl
   if (columns.length < 2) return columns[0];
   const names = columns.map((column) => excerpt(headings[column]!));
   throw new UsageError(
-    `${location()}: ${role} could be any of ${someOf(names, 8)}; allowed: a choice, such as ${mappingOf(role, headings[columns[0]!])}`,
+    `${location()}: ${role} could be any of ${someOf(names, 8)}; choose one, as in ${mappingOf(role, headings[columns[0]!])}`,
   );
 };
 
@@ -215,7 +215,7 @@ const readLabels = (listing: Listing, taken: readonly number[], { meaning }: Mea
     if (!isOfLabels || labels.length === 0) continue;
     if (labels.length > 1)
       throw new UsageError(
-        `${location()}: the rows differ in ${excerpt(heading)} (${excerpt(someOf(labels), 100)}); allowed: only the rows of one of these`,
+        `${location()}: the rows differ in ${excerpt(heading)} (${excerpt(someOf(labels), 100)}); keep only the rows of one of these`,
       );
     meaning.read(labels[0]!, "field");
   }
@@ -234,7 +234,7 @@ export const columnsOf = (listing: Listing, measured: Measured): Columns => {
   const mapped = (["from", "to", "delay"] as const).map((role) => mappedColumn(role, listing, measured));
   const taken = mapped.filter((column) => column !== undefined);
   if (new Set(taken).size < taken.length)
-    throw new UsageError(`${location()}: --topology-fields names a field twice; allowed: one role per field`);
+    throw new UsageError(`${location()}: --topology-fields names a field twice; give each field one role`);
   const namedFrom = mapped[0] ?? namedColumn("from", listing, taken);
   const namedTo = mapped[1] ?? namedColumn("to", listing, [...taken, namedFrom ?? -1]);
   const [from, to] = [namedFrom ?? 0, namedTo ?? 1];

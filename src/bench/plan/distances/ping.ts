@@ -14,7 +14,7 @@ export const isPingFile = (text: string): boolean => ping.test(text);
 export const refusePingOutput = (file: string, text: string): void => {
   if (!/^--- \S+ ping6? statistics ---/m.test(text)) return;
   throw new UsageError(
-    `${file}: the output of ping does not say which site sent it; allowed: a line for each pair of sites, such as "Oslo Paris 32.5ms"`,
+    `${file}: the output of ping does not say which site sent it; write a line for each pair of sites, such as "Oslo Paris 32.5ms"`,
   );
 };
 
@@ -24,7 +24,7 @@ const pingsIn = (folder: string): string[] => readdirSync(folder).filter((name) 
 export const folderOfPings = (file: string): string => {
   const names = pingsIn(dirname(file));
   if (names.length > 1 && names.includes(basename(file))) return dirname(file);
-  throw new UsageError(`${file}: has the pings of one site; allowed: a folder with a file SITE.dat of each`);
+  throw new UsageError(`${file}: has the pings of one site; give a folder with a file SITE.dat for each site`);
 };
 
 /** Adds the average round trips from a folder. May throw a `UsageError`. */

@@ -190,7 +190,7 @@ class Table {
     }
     if (!hasLabels && rows.length !== headings.length)
       throw new UsageError(
-        `${this.#locationOf(top)()}: ${rows.length} rows for ${headings.length} sites; allowed: one row per site`,
+        `${this.#locationOf(top)()}: ${rows.length} rows for ${headings.length} sites; give one row per site`,
       );
     if (hasLabels && rows.length === headings.length) this.#refuseRenamed(rows);
     for (const [number, row] of rows.entries()) {
@@ -220,7 +220,7 @@ class Table {
         unpaired.find((each) => each === position && unpaired.length < sites.length);
       if (column !== undefined)
         throw new UsageError(
-          `${this.#locationOf(row)()}: the row "${excerpt(row.cells[0]!)}" has no column, and the column "${sites[column]!}" has no row; allowed: the same name for both, or a row and a column for each`,
+          `${this.#locationOf(row)()}: the row "${excerpt(row.cells[0]!)}" has no column, and the column "${sites[column]!}" has no row; use the same name for both, or a row and a column for each`,
         );
     }
   }
@@ -231,7 +231,7 @@ class Table {
       this.#point === "," ? [".", /^\d{1,3}(?:\.\d{3})+(?!\d)/] : [",", /^\d{1,3}(?:,\d{3})+(?!\d)/];
     if (this.#point === null && grouped.test(cell))
       throw new UsageError(
-        `${location()}: the comma of ${excerpt(cell)} may separate thousands or decimals; allowed: a point before decimals`,
+        `${location()}: the comma of ${excerpt(cell)} may separate thousands or decimals; write a point before decimals`,
       );
     const plain = grouped.test(cell) ? cell.replaceAll(grouping, "") : cell;
     this.#measured.add(from, to, plain.replace(",", "."), location);

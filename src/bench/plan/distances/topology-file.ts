@@ -142,17 +142,17 @@ const readOwn = (path: string, document: Document, hints: Hints): TopologyFile =
   if (idle >= 0)
     refuse(
       ["sites", idle],
-      `site ${sites[idle]!} has neither a replica nor clients; allowed: naming it in replicas, clients or both`,
+      `site ${sites[idle]!} has neither a replica nor clients; name it in replicas, clients or both`,
     );
 
   const [given, second] = Object.entries({ rttMs, rttUs, oneWayMs, oneWayUs }).filter(([, rows]) => rows !== undefined);
   if (second !== undefined) refuse([second[0]], `a second matrix; ${oneMatrix}`);
   const [field, rows] = given!;
   if (hints.kind === "one-way" && field.startsWith("rtt"))
-    refuse([field], "these are round trips, but --one-way is given; allowed: the file without the flag, or oneWayMs");
+    refuse([field], "these are round trips, but --one-way is given; omit the flag, or rename the field to oneWayMs");
   measured.meaning.read(field, "heading");
   if ([hints.unit, hints.kind].some((typed) => typed !== undefined && !measured.meaning.states(typed)))
-    refuse([field], "--topology-fields contradicts this name; allowed: the file without the flag");
+    refuse([field], "--topology-fields contradicts this name; omit the flag");
   readLists(rows!, (keys) => locationOf([field, ...keys]), measured);
 
   const rates = matrixOf(mbps, sites.length);

@@ -1,0 +1,120 @@
+/** Recognizes a name that was given to the wrong flag, such as a plan as a workload. It is loaded only after an error. */
+import { existsSync } from "node:fs";
+import { builtIn } from "../bench/plan/catalog.ts";
+import { variedFlags } from "../bench/sweep/vary.ts";
+import { listPlugins, resolvePlugin } from "../hosts/plugins/modules.ts";
+import { protocolSets } from "../hosts/plugins/protocol-sets.ts";
+import { parseList, spelled } from "../sdk/core/spelling.ts";
+import { didYouMean } from "../sdk/text/did-you-mean.ts";
+import { quoted } from "../sdk/text/shell.ts";
+import { valuesOfFlag } from "./built-in-names.ts";
+import { type Flags, flagWithValues, optionNames, spelling, synonymOf } from "./hints.ts";
+import { summaries } from "./summaries.ts";
+
+/** The flags that take built-in names, and what such a name is called. */
+const kinds = new Map([
+  ["protocol", "a protocol"],
+  ["workload", "a workload"],
+  ["topology", "a topology"],
+  ["scenario", "a scenario"],
+  ["costs", "a cost profile"],
+  ["plan", "a plan"],
+]);
+
+/** Says what a built-in name is, and how to use it from a command that has these flags. */
+function useOf(name: string, flags: Flags): string | undefined {
+  if (builtIn("published").has(name)) return `${name} is a published figure; use paxbench reproduce ${name}`;
+  const flag = [...kinds.keys()].find((each) => valuesOfFlag(each, "").includes(name));
+  if (flag === undefined) return undefined;
+  const command = flag in flags ? "" : `paxbench ${flag === "plan" ? "sweep" : "run"} `;
+  const kind = protocolSets.has(name) ? "a set of protocols" : kinds.get(flag)!;
+  return `${name} is ${kind}; use ${command}${spelling(flag)} ${name}`;
+}
+
+/** Returns the refusal of a command line whose first word is not a command. */
+export function unknownCommand(name: string, rest: readonly string[]): string {
+  const commands = Object.keys(summaries);
+  if (name.startsWith("-")) {
+    const command = rest.find((word) => commands.includes(word)) ?? "run";
+    const words = [command, name, ...rest.filter((word) => word !== command)];
+    return `the command must come first, as in paxbench ${words.map(quoted).join(" ")}`;
+  }
+  const use = useOf(name, {});
+  return `no command ${name}${use === undefined ? `${didYouMean(name, commands)}; see paxbench --help` : `: ${use}`}`;
+}
+
+/** Returns a better refusal if the words after the command's name have a misplaced name. */
+export async function misplacedName(
+  command: string,
+  flags: Flags,
+  argv: readonly string[],
+): Promise<string | undefined> {
+  const [first = ""] = argv;
+  if (command === "reproduce")
+    return beginsOneOf(first, [...builtIn("published").keys(), "all"]) ? undefined : useOf(first, {});
+  // In commands that run nothing, -p selects among a result's own names.
+  if (!("set" in flags)) return undefined;
+  const given = valuesIn(argv);
+  // The user's own files may give any name to an option or a site.
+  const isAllBuiltIn = given.every(([flag, value]) =>
+    kinds.has(flag)
+      ? parseList(value).every((name) => valuesOfFlag(flag, "").includes(name) && !existsSync(name))
+      : !["machine", "cluster", "data", "replay"].includes(flag) && !value.includes("/"),
+  );
+  for (const [flag, value] of given) {
+    let use: string | undefined;
+    if (kinds.has(flag)) for (const name of parseList(value)) use ??= await asBuiltInName(flag, name, flags);
+    else if (!isAllBuiltIn) continue;
+    else if (flag === "set" || flag === "vary") use = await asOption(flag, value, flags);
+    else if (isVaried(flag) && !protocolSets.has(value)) use = useOf(value, flags);
+    if (use !== undefined) return `--${flag} ${value}: ${use}`;
+  }
+  return undefined;
+}
+
+const isVaried = (flag: string): boolean => ["protocol", ...variedFlags].includes(flag);
+
+/** The beginning of a name of the right kind, as in `--plan conflict`, is more likely to mean that name. */
+const beginsOneOf = (word: string, names: readonly string[]): boolean => names.some((name) => name.startsWith(word));
+
+const valuesIn = (argv: readonly string[]): (readonly [flag: string, value: string])[] =>
+  argv.flatMap((word, at) => {
+    const [, flag, value = argv[at + 1]] = /^--([^=]+)(?:=(.*))?$/s.exec(word === "-p" ? "--protocol" : word) ?? [];
+    return flag === undefined || value === undefined ? [] : [[flag, value] as const];
+  });
+
+async function asBuiltInName(flag: string, name: string, flags: Flags): Promise<string | undefined> {
+  if (beginsOneOf(name, [...valuesOfFlag(flag, ""), "none"]) || existsSync(name) || isPlugin(flag, name))
+    return undefined;
+  const use = useOf(name, flags);
+  if (use !== undefined) return use;
+  const chooser = flagWithValues([name], flags);
+  if (chooser !== undefined) return `${name} is a value of another flag; use --${chooser} ${name}`;
+  if (Object.hasOwn(summaries, name)) return `${name} is a command; see paxbench ${name} --help`;
+  if ((await optionNames()).includes(name)) return `${name} is an option; use --set ${name}=VALUE`;
+  const family = listPlugins("workload").find((each) => new RegExp(`^${each}[-_]?.$`, "i").test(name));
+  return flag !== "workload" || family === undefined
+    ? undefined
+    : `no such workload; use --workload ${family}, and --set for the options in paxbench list ${family}`;
+}
+
+function isPlugin(flag: string, name: string): boolean {
+  if (flag !== "protocol" && flag !== "workload") return false;
+  try {
+    resolvePlugin(flag, name, process.cwd());
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+async function asOption(flag: "set" | "vary", setting: string, flags: Flags): Promise<string | undefined> {
+  const [key = "", value = "VALUE"] = setting.split("=");
+  if (spelled(key, await optionNames()) !== undefined) return undefined;
+  const own = spelled(key, Object.keys(flags));
+  const meant = own ?? synonymOf(key, flags);
+  if (meant === undefined) return useOf(key, flags);
+  if (flag === "set")
+    return `this is set by a flag; use ${spelling(meant)}${flags[meant]!.type === "boolean" ? "" : ` ${quoted(value)}`}`;
+  return own === undefined && isVaried(meant) ? `no flag or option ${key}; use --vary ${meant}=${value}` : undefined;
+}
