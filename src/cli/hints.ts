@@ -96,7 +96,8 @@ export function argumentHint(words: readonly string[], flags: Flags, argv: reado
   if (flag !== undefined) return meant(`${spelling(flag)} ${items.join(",")}`);
   if (valuesOfFlag("plan", "").includes(words[0]!)) return meant(`paxbench sweep --plan ${words[0]}`);
   const [, key, value] = /^([\w.-]+)=(.+)$/.exec(words[0]!) ?? [];
-  if (key === undefined || value === undefined) return "";
+  if (key === undefined || value === undefined)
+    return "protocol" in flags ? didYouMean(words[0]!, valuesOfFlag("protocol", ""), 2, "-p ") : "";
   if ("vary" in flags && isList(value)) return meant(`--vary ${quoted(words[0]!)}`);
   if (Object.hasOwn(flags, key)) return meant(`${spelling(key)} ${quoted(value)}`);
   return "set" in flags ? meant(`--set ${quoted(words[0]!)}`) : "";

@@ -53,6 +53,7 @@ test.each([
   ["run raft,epaxos", "-p raft,epaxos"],
   ["run leader-crash", "--scenario leader-crash"],
   ["rank us-east-1,europe-west1", "--sites us-east-1,europe-west1"],
+  ["run paxos", "-p multipaxos"],
   ["run tcp", "--transport tcp"],
   ["sweep conflict=0,1", "--vary conflict=0,1"],
   ["run clients=4", "--clients 4"],

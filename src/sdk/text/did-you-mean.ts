@@ -11,27 +11,28 @@ export const allowedNames = (names: readonly string[], category: string, otherwi
     : `give ${otherwise} or a name from paxbench list ${category}`;
 
 /**
- * Returns " (did you mean raft?)" if `word` is close to one of `names`, begins one or ends a few, and otherwise "".
+ * Returns " (did you mean raft?)" if `word` is close to one of `names`, begins one or ends a few, and otherwise "". `prefix` is
+ * a flag that the name needs.
  */
-export const didYouMean = (word: string, names: readonly string[], maxEdits = Infinity): string => {
+export const didYouMean = (word: string, names: readonly string[], maxEdits = Infinity, prefix = ""): string => {
   const typed = word.slice(0, 100).toLowerCase();
   otherNames ??= JSON.parse(readFileSync(new URL("../../catalog/other-names.json", import.meta.url), "utf8")) as Record<
     string,
     string
   >;
   const ours = otherNames[folded(typed)];
-  if (ours !== undefined && names.includes(ours)) return ` (did you mean ${ours}?)`;
-  if (typed !== "" && names.includes(`${word}s`)) return ` (did you mean ${word}s?)`;
+  if (ours !== undefined && names.includes(ours)) return ` (did you mean ${prefix}${ours}?)`;
+  if (typed !== "" && names.includes(`${word}s`)) return ` (did you mean ${prefix}${word}s?)`;
   // The word may name a family. The shortest member is last, because the user would have typed a few more letters.
   const family = names.filter((name) => name.toLowerCase().endsWith(typed)).sort((a, b) => b.length - a.length);
   if (typed.length > 3 && [2, 3].includes(family.length) && family.at(-1)!.length > typed.length)
-    return ` (did you mean ${family.slice(0, -1).join(", ")} or ${family.at(-1)}?)`;
+    return ` (did you mean ${prefix}${family.slice(0, -1).join(", ")} or ${family.at(-1)}?)`;
   const distances = names.map((name) =>
     typed.length > 1 && name.startsWith(typed) ? 1 : editDistance(typed, name.toLowerCase()),
   );
   const least = Math.min(...distances);
   return least <= Math.min(maxEdits, Math.max(1, typed.length / 3)) && typed !== ""
-    ? ` (did you mean ${names[distances.indexOf(least)]!}?)`
+    ? ` (did you mean ${prefix}${names[distances.indexOf(least)]!}?)`
     : "";
 };
 

@@ -154,7 +154,7 @@ const tooLarge = (what: string, maxBytes: number): UsageError =>
 
 const causes: Readonly<Record<string, string>> = {
   ENOENT: "there is no such file",
-  EISDIR: "it is a folder; allowed: a file",
+  EISDIR: "it is a folder, not a file",
   EACCES: "this user may not read it",
 };
 

@@ -143,7 +143,7 @@ test.each(Object.entries(samples))("%s", async (_, { content, read, optional = [
     const result = await resultOf(changed, isYaml).catch((error: unknown) => error);
     if (!(result instanceof UsageError)) return isDeepStrictEqual(result, expected);
     return (
-      /^[^\n]*(?:allowed|; (?:add|choose|give|keep|name|put|use) |exactly one of)[^\n]*$/.test(result.message) &&
+      /^[^\n]*(?:allowed|; (?:add|choose|give|keep|name|put|see|use) |exactly one of)[^\n]*$/.test(result.message) &&
       result.message.includes(name ?? "")
     );
   });
