@@ -84,7 +84,7 @@ describe("paxbench sweep", () => {
     expect(resumed.code).toBe(0);
     expect(resumed.stderr).toMatch(/\d+ of 24 runs/);
     expect(contentOf(out)).toEqual(contentOf("whole"));
-    expect(resumed.stdout.replaceAll(out, "whole")).toBe(whole.stdout);
+    expect(resumed.stdout.replace(`results in ${out}`, "results in whole")).toBe(whole.stdout);
   });
 
   it("refuses what it cannot go on with", async () => {
