@@ -67,3 +67,20 @@ test.each([
   ];
   expect(outputs.map((parts) => parts.join(" ").includes(text))).toEqual(outputs.map(() => isStated));
 });
+
+test.each([
+  [600, ["*541", "*566"]],
+  [null, ["541", "566"]],
+])("tails within 5 %% whose upper bound is %s have the cells %j", (high, cells) => {
+  const runs = [541, 566].map((p99, id) =>
+    run(id, {
+      latencyMs: { ...run(0).latencyMs, response: { ...run(0).latencyMs.response, p99 } },
+      sampling: { p99: [500, high] },
+    }),
+  );
+  expect(
+    partOf(decidedBy("response.p99", runs))
+      .table.cells.slice(1)
+      .map((row) => row[1]),
+  ).toEqual(cells);
+});

@@ -116,9 +116,11 @@ export function leadOf(
 
   const excludesOne = interval !== null && (ratio < 1 ? interval.high < 1 : ratio > 1 && interval.low > 1);
   const isShown = paired ? excludesOne : (excludesOne && !mayBeBesideStep(low, high)) || areApart(low, high);
+  // Another seed may move a percentile without an upper bound by any amount.
+  const isFirm = difference < negligible || [a, b].every(({ reach }) => reach.high < Infinity);
   const isLevel =
     isWithin(interval, negligible) ||
-    (!paired && difference < margin && (isShown || isWithin(interval, margin) || !(a.isNoisy || b.isNoisy)));
+    (!paired && difference < margin && (isShown || isWithin(interval, margin) || (isFirm && !a.isNoisy && !b.isNoisy)));
   const flaw = isShown && !isLevel ? better.flaw : (flawBeside(low, [high]) ?? flawBeside(high, [low]));
   if (flaw !== null) return undecided(flaw);
   if (isLevel) return { kind: "level", ratio, interval };

@@ -124,7 +124,7 @@ export function briefPhrases(runs: Runs): string[] {
 }
 
 /** No figure can be read without these conditions. */
-const essentials: readonly ConditionName[] = ["network", "replicas", "load", "workload"];
+const essentials: readonly ConditionName[] = ["network", "scenario", "replicas", "load", "workload"];
 
 /** Returns the brief phrases if they have at most `room` characters, and otherwise only the essential ones. */
 export function mainPhrases(runs: Runs, room: number): { phrases: string[]; isCut: boolean } {

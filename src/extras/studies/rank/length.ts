@@ -11,9 +11,10 @@ const { samples, rounds, largestRatio, shortestMs, shortestInFailoverMs } = cons
  * After the loss of a region, the new leader may be at a site that was slow before. A write there may take only the round trip
  * to the nearest replica, and a read no time at all.
  */
-function fastestAfterLoss({ topology, replicas, readBy }: Plan): number {
+function fastestAfterLoss({ topology, replicas, readBy, workload }: Plan): number {
   const trips = topology!.rttMs.slice(0, replicas).flatMap((row, from) => row.slice(0, from));
-  return readBy === "log" ? Math.min(...trips) : shortestMs;
+  const localShare = readBy === "log" ? 0 : Number(workload.options["reads"] ?? 1);
+  return (1 - localShare) * Math.min(...trips) || shortestMs;
 }
 
 /** `share` scales the samples. It changes only flags of `run`, so the replay repeats it. */
