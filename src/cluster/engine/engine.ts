@@ -33,6 +33,7 @@ import { replicaOf } from "./replica.ts";
 import { requestsOf, type Request } from "../../sdk/core/request.ts";
 import { Executor } from "./executor.ts";
 import { partsOf } from "./turn.ts";
+import { writeMessage, writeRecord } from "../../sdk/core/bad-field.ts";
 
 /** The operation of a membership change, which leaves the state machine as it is. */
 const nothing: Operation = { type: "txn", operations: [] };
@@ -288,7 +289,7 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
       return;
     }
     const writer = this.#record.reset();
-    this.#protocol.records.write(writer, record);
+    writeRecord(this.#protocol.records, writer, record);
     const durable = this.#host.append(writer.bytes, writer.length);
     this.#persisted++;
     if (durable) this.#durable = this.#persisted;
@@ -478,7 +479,7 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
 
   #encode(message: Tagged): Writer {
     const writer = this.#host.frame();
-    this.#protocol.messages.write(writer, message);
+    writeMessage(this.#protocol.messages, writer, message);
     return writer;
   }
 

@@ -8,6 +8,7 @@ import type { Tagged } from "../../sdk/core/protocol.ts";
 import type { Slice } from "../../sdk/core/slice.ts";
 import type { EngineHost } from "./host.ts";
 import type { Loopback } from "./loopback.ts";
+import { writeMessage } from "../../sdk/core/bad-field.ts";
 
 interface Held {
   /** The number of records that must be durable first. */
@@ -58,7 +59,7 @@ export class HeldMessages {
   }
 
   #encode(message: Tagged): Slice {
-    this.#codec.write(this.#frames.begin(), message);
+    writeMessage(this.#codec, this.#frames.begin(), message);
     return this.#frames.take();
   }
 }

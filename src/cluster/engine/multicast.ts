@@ -12,6 +12,7 @@ import { Batch } from "./batch.ts";
 import type { EngineSettings } from "./env.ts";
 import { Executor } from "./executor.ts";
 import { unobserved, type EngineHost } from "./host.ts";
+import { writeMessage } from "../../sdk/core/bad-field.ts";
 
 interface HeldVote {
   /** The number of records that must be durable first. */
@@ -120,7 +121,7 @@ export class Multicast {
     vote: Tagged,
     barrier: number,
   ): void {
-    this.#codec.write(this.#votes.begin(), vote);
+    writeMessage(this.#codec, this.#votes.begin(), vote);
     const { bytes, start, end } = this.#votes.take();
     const header = { position, mark, versions, vote: bytes.subarray(start, end) };
     if (barrier === 0 && this.#held.length === 0) this.#host.respond(client, sequence, result, header);

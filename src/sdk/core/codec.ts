@@ -132,6 +132,30 @@ export const command: Codec<Command> = {
   }),
 };
 
+/** What a codec accepts. Only error messages need this. */
+interface Shape {
+  readonly expected: string;
+  /** Returns each part of a value with its codec, and with its step in a path such as `.votes[2]`. */
+  readonly partsOf?: (value: unknown) => (readonly [step: string, codec: Codec<unknown>, part: unknown])[];
+}
+
+const shapes = new WeakMap<Codec<unknown>, Shape>([
+  [bytes, { expected: "a Uint8Array" }],
+  [text, { expected: "a string" }],
+  [command, { expected: "a command" }],
+]);
+
+/** Returns undefined for a codec that a protocol implements itself. */
+export const shapeOf = (codec: Codec<unknown>): Shape | undefined =>
+  codec.method === "uint" ? { expected: "a whole number in 0..2^53-1" } : shapes.get(codec);
+
+const shaped = <T>(expected: string, partsOf: NonNullable<Shape["partsOf"]>, codec: Codec<T>): Codec<T> => {
+  shapes.set(codec, { expected, partsOf });
+  return codec;
+};
+
+const isObject = (value: unknown): value is Record<string, unknown> => typeof value === "object" && value !== null;
+
 /**
  * Compiles the bodies of `write` and `read`, which can use the names in `scope`. Each codec gets its own code, so every
  * call in it has one target that V8 can inline.
@@ -146,19 +170,25 @@ const generated = <T>(
     ...Object.values(scope),
   ) as Pick<Codec<T>, "write" | "read">;
 
-export const list = <T>(element: Codec<T>): Codec<readonly T[]> => ({
-  ...generated<readonly T[]>({ element }, ...listSource(element.method === "uint")),
-  sample: (random) => Array.from({ length: random.below(5) }, () => element.sample(random)),
-});
+export const list = <T>(element: Codec<T>): Codec<readonly T[]> =>
+  shaped(
+    "an array",
+    (value) => (Array.isArray(value) ? Array.from(value, (part, i) => [`[${i}]`, element, part]) : []),
+    {
+      ...generated<readonly T[]>({ element }, ...listSource(element.method === "uint")),
+      sample: (random) => Array.from({ length: random.below(5) }, () => element.sample(random)),
+    },
+  );
 
-export const nullable = <T>(given: Codec<T>): Codec<T | null> => ({
-  ...generated<T | null>(
-    { bool, given },
-    "writer.byte(value === null ? 0 : 1); if (value !== null) given.write(writer, value);",
-    "return bool.read(reader) ? given.read(reader) : null;",
-  ),
-  sample: (random) => (random.below(3) === 0 ? null : given.sample(random)),
-});
+export const nullable = <T>(given: Codec<T>): Codec<T | null> =>
+  shaped("a value or null", (value) => [["", given, value]], {
+    ...generated<T | null>(
+      { bool, given },
+      "writer.byte(value === null ? 0 : 1); if (value !== null) given.write(writer, value);",
+      "return bool.read(reader) ? given.read(reader) : null;",
+    ),
+    sample: (random) => (random.below(3) === 0 ? null : given.sample(random)),
+  });
 
 /** Returns the codec of an object. It needs at least one field, because every list element must take a byte. */
 export const struct = <const F extends Fields>(fields: F): Codec<StructOf<F>> => {
@@ -178,14 +208,16 @@ export const union = <const T extends Readonly<Record<string, Fields>>>(rows: T)
     (type, tag) => `case ${JSON.stringify(type)}: writer.byte(${tag}); return row${tag}.write(writer, value);`,
   );
   const reads = types.map((_, tag) => `case ${tag}: return row${tag}.read(reader);`);
-  return {
+  const rowOf: Shape["partsOf"] = (value) =>
+    codecs.filter((_, tag) => isObject(value) && value["type"] === types[tag]).map((row) => ["", row, value]);
+  return shaped(`of a declared type (${types.join(", ")})`, rowOf, {
     ...generated<UnionOf<T>>(
       { DecodeError, ...Object.fromEntries(codecs.map((codec, tag) => [`row${tag}`, codec])) },
       `switch (value.type) { ${writes.join(" ")} default: throw new TypeError("no such row: " + value.type); }`,
       `const tag = reader.byte(); switch (tag) { ${reads.join(" ")} default: throw new DecodeError("unknown tag " + tag); }`,
     ),
     sample: (random) => codecs[random.below(codecs.length)]!.sample(random) as UnionOf<T>,
-  };
+  });
 };
 
 /** Returns the codec for these fields. If `type` is given, decoded objects have it as their first property. */
@@ -196,13 +228,15 @@ const fieldsOf = (fields: Fields, type: string | null): Codec<object> => {
     names.map((name) => ({ name, isUint: fields[name]!.method === "uint" })),
     type,
   );
-  return {
+  const partsOf: Shape["partsOf"] = (value) =>
+    isObject(value) ? names.map((name) => [`.${name}`, fields[name]!, value[name]]) : [];
+  return shaped<object>(`{ ${names.join(", ")} }`, partsOf, {
     ...generated<object>(Object.fromEntries(names.map((name) => [`$${name}`, fields[name]!])), ...source),
     sample: (random) => ({
       ...(type === null ? {} : { type }),
       ...Object.fromEntries(names.map((name) => [name, fields[name]!.sample(random)])),
     }),
-  };
+  });
 };
 
 export const encode = <T>(codec: Codec<T>, value: T): Uint8Array => {
