@@ -184,7 +184,7 @@ test("no verdict within the limits", async () => {
     { linearizable: "unknown", operations: 3, keys: 1, witness: null, reason: "time", undecided: ["x"] },
   ]);
   expect((await check(stale, "--timeout", "0s")).out).toMatch(
-    /^unknown: .*the time is up \(--timeout\) with 1 key undecided\n$/,
+    /^unknown: .*the check ran out of time \(raise --timeout\) with 1 key undecided\n$/,
   );
 });
 

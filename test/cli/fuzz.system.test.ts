@@ -64,8 +64,14 @@ describe("paxbench fuzz", () => {
   it("says how many seeds it leaves alone once enough fail", async () => {
     const { code, stdout } = await paxbench("fuzz -p ./hearsay.mjs --seeds 1000 --replicas 3");
     expect(code).toBe(1);
-    const run = Number(/^hearsay: (\d+) seeds/.exec(stdout)?.[1]);
-    expect(stdout).toContain(`- stopped: ${1000 - run} of 1000 seeds were not run\n`);
+    const run = Number(/^hearsay: (\d+) seeds/m.exec(stdout)?.[1]);
+    expect(stdout).toContain(`- stopped early: ${1000 - run} of 1000 seeds were not run\n`);
+  });
+
+  it("prints the verdict first, and the kinds of faults only with --verbose", async () => {
+    const words = "fuzz -p raft --seeds 1 --mode time --commands 5";
+    expect((await paxbench(words)).stdout).toMatch(/^✓ no violation found\nraft: 1 seed with .* --verbose\n$/);
+    expect((await paxbench(`${words} --verbose`)).stdout).toMatch(/^injected faults: \d+ /m);
   });
 
   it("draws a run in which nothing was found, if asked to", async () => {
@@ -79,7 +85,7 @@ describe("paxbench fuzz", () => {
   it("tells what it found, though the diagram cannot be written", async () => {
     const { code, stdout, stderr } = await paxbench("fuzz -p ./hearsay.mjs --seeds 1 --diagram hearsay.mjs/x.html");
     expect(code).toBe(1);
-    expect(stdout).toMatch(/^✗ seed \d+, .*\n.*\n  replay: paxbench fuzz /m);
+    expect(stdout).toMatch(/^✗ seed \d+: .*\n.*\n  A request is named .*\n  replay: paxbench fuzz /);
     expectMessage(stderr, "--diagram hearsay.mjs/x.html");
   });
 
@@ -88,7 +94,9 @@ describe("paxbench fuzz", () => {
     const { violations } = JSON.parse(readFileSync(join(folder, "counted/fuzz.json"), "utf8"));
     const byKind = [...Map.groupBy(violations, ({ kind }) => kind).values()];
     expect(violations.length).toBeGreaterThan(byKind.length);
-    expect(stdout.match(/^✗ .*/gm)).toEqual(byKind.map(([{ seed, kind }]) => `✗ seed ${seed}, ${kind}`));
+    expect(stdout.match(/^✗ .*/gm)).toEqual(
+      byKind.map(([{ seed, kind }]) => `✗ seed ${seed}: ${findingMeaning(kind)}`),
+    );
     const counts = byKind.flatMap(({ length }) => (length > 1 ? String(length - 1) : []));
     expect(stdout.match(/\d+(?= more seed)/g)).toEqual(counts);
   });
@@ -98,6 +106,7 @@ describe("paxbench fuzz", () => {
       join(folder, "moody.mjs"),
       `
 import sound from "${new URL("../../protocols/multipaxos/index.ts", import.meta.url).href}";
+import { findingMeaning } from "../../src/report/spacetime/finding.ts";
 let lives = 0;
 const create = (...given) => {
   if (++lives > 60) throw new Error("tired");

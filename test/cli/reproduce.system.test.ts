@@ -21,7 +21,7 @@ describe("paxbench reproduce", () => {
   it("shows paper, closed form, ours and the difference, and leaves them with the figure", async () => {
     const { code, stdout, stderr } = await paxbench("epaxos-fig4-3 --out out");
     expect([code, stderr]).toEqual([0, ""]);
-    expect(stdout).toContain("simulated: all our times are virtual");
+    expect(stdout).toContain("our values are simulated");
     expect(stdout).toMatch(/^EPaxos 100 % +EU +95\.0 ± 2 \(plot\) +90\.0 +9\d\.\d +[+−]\d\.\d % +[+−]\d\.\d % +✓$/m);
     expect(stdout).toMatch(/^11 of 11 values agree with the paper\ntolerance: 10 %/m);
     const file = JSON.parse(readFileSync(join(folder, "out/reproduction.json"), "utf8")) as ReproductionFile;

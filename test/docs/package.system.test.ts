@@ -113,7 +113,7 @@ const bundled = { module: "esnext", moduleResolution: "bundler", target: "es2022
 
 const commands = [
   ["list", /^ {2}raft /m],
-  ["fuzz -p raft --seeds 1 --mode time --commands 5", /nothing found/],
+  ["fuzz -p raft --seeds 1 --mode time --commands 5", /no violation found/],
   ["test -p raft --only codec", /all 2 cases passed/],
   ["run -p raft,./synod.ts --replicas 1 --duration 100ms --warmup 0s --clients 1 --no-report", /^synod +\d/m],
   [

@@ -21,7 +21,7 @@ describe("fuzz --case", () => {
   it("exits with 0 after the fix, and gives another run no ✓", async () => {
     const { code, stdout } = await fuzz("--case", file, "-p", "./sequencer.mjs");
     expect(code).toBe(0);
-    expect(stdout).toContain("! the replay left its recording");
+    expect(stdout).toContain("! the replay differs from the saved run");
     expect(stdout).not.toContain("✓");
   });
 

@@ -36,11 +36,11 @@ export const showFit = (
 ): void => {
   if (replicaCpu !== null) command.log(`these are ${shareNote(replicaCpu)}`);
   command.log(
-    `\nfitted to ${errors.samples} CPU times, with a median error of ${alignedPercent(errors.median)} and a maximum of ${alignedPercent(errors.most)}\n`,
+    `\nthe costs were fitted to ${errors.samples} measured CPU times, with a median error of ${alignedPercent(errors.median)} and a maximum of ${alignedPercent(errors.most)}\n`,
   );
   if (errors.samples < fewest * errors.unknowns) {
     command.log(
-      `too few loads for ${errors.unknowns} costs: their sum is reliable, but the single costs are not; add loads with --clients or --repeat\n`,
+      `There were too few runs to tell ${errors.unknowns} costs apart, so only their sum is reliable. Add values to --clients, or raise --repeat.\n`,
     );
   }
   if (points.length === 0) return;
@@ -79,7 +79,7 @@ export const showFit = (
     ),
   );
   command.log(
-    `helpers: extra CPU time of garbage collection and compilation, which is not simulated\ndrift: the CPU time of a reference run over its mean; adjusted: the ratio without ${replicaCpu === null ? "both" : "drift"}`,
+    `live: measured on this machine\nratio: the simulated value divided by the live one\nhelpers: extra CPU time of garbage collection and compilation, which is not simulated\ndrift: how slow this machine was at the time, where 1 is its average\nadjusted: the ratio of throughput, corrected for ${replicaCpu === null ? "helpers and drift" : "drift"}`,
   );
 };
 
@@ -103,7 +103,7 @@ export const ratiosText = (ratios: readonly RatioComparison[]): string => {
     ]);
   const certain = gaps.filter(({ live, simulated }) => simulated < live.low || simulated > live.high);
   return [
-    "ratios of throughput on loads outside the fit",
+    "ratios of throughput on loads that were not used to fit the costs",
     table(["", "clients", "", hasIntervals ? "live [95 % interval]" : "live, one start", "simulated", "gap"], rows),
     gaps.length === 0
       ? `every simulated ratio between two protocols is within ${wholePercent(tolerance)} of the live one`

@@ -34,8 +34,8 @@ const undecided = 3;
 export const plainest = "JSON; in the order of lines";
 
 const reached = {
-  time: "the time is up (--timeout)",
-  memory: "the memory is used up (--memory)",
+  time: "the check ran out of time (raise --timeout)",
+  memory: "the check ran out of memory (raise --memory)",
   invocations: "serializable, but without invocations nothing is known of real time",
 } as const;
 

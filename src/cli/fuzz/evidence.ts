@@ -22,7 +22,7 @@ export const saveCase = (
   const file = join(folder, `${protocol}-${first.seed}.json`);
   if (!writePage(command, "results", file, caseText(typed, { ...traced, findings: [first.finding] }, options)))
     return undefined;
-  command.log(`the run itself, for later versions: paxbench fuzz --case ${quoted(file)}`);
+  command.log(`saved as a regression test: paxbench fuzz --case ${quoted(file)}`);
   return file;
 };
 

@@ -27,6 +27,7 @@ export interface TypedFlags extends Texts {
   readonly protocol: string;
   readonly set?: readonly string[];
   readonly quiet?: boolean;
+  readonly verbose?: boolean;
 }
 
 export const fuzzNodes = async (command: Command, flags: TypedFlags): Promise<FuzzResult> => {
@@ -80,7 +81,7 @@ export const fuzzNodes = async (command: Command, flags: TypedFlags): Promise<Fu
   if (runs.restarts === false)
     command.log(prose("no node is restarted; that needs files in the nodes' folders, or --set restarts=true"));
   if (!runs.duplicates) command.log("no message is duplicated; that needs --set duplicates=true");
-  showFuzz(command, result, { asked, underWay: verdict === null ? [seed] : null });
+  showFuzz(command, result, { asked, underWay: verdict === null ? [seed] : null, verbose: flags.verbose });
   if (evidence !== null) for (const each of [...runs.whyRestarted(run), ...evidence.lines]) command.log(each);
   if (out === undefined) return result;
   const campaign = JSON.stringify([protocol, workload, clients, set, replicas, duration, first - skipped, total]);

@@ -7,6 +7,7 @@ import type { Command } from "../command.ts";
 import { plural } from "../../report/text.ts";
 import { table } from "../../report/terminal/table.ts";
 import { failure, prose } from "../../report/terminal/terminal.ts";
+import { findingHelp, findingMeaning } from "../../report/spacetime/finding.ts";
 
 const violationFound = 1;
 const undecided = 3;
@@ -71,7 +72,7 @@ export interface FuzzEnd {
   readonly unrepeatable?: boolean;
   /** The seeds that were running when the campaign was interrupted, if it was. */
   readonly underWay?: readonly number[] | null;
-  /** If this is true, the rare states are listed. */
+  /** If this is true, the faults and rare states are listed. */
   readonly verbose?: boolean | undefined;
 }
 
@@ -80,38 +81,57 @@ export const showFuzz = (
   result: FuzzResult,
   { asked, unrepeatable = false, underWay = null, verbose = false }: FuzzEnd,
 ): void => {
-  const { protocol, seeds, commands, faults, excluded, violations, replayed } = result;
-  command.log(
-    prose(
-      `${protocol}: ${seeds} seeds, ${commands} operations; faults: ${listed(faults)}; outside the protocol's model, left out: ${listed(excluded)}`,
-    ),
-  );
-  const [states, missed] = [Object.keys(result.coverage).length, result.neverReached.length];
-  if (verbose) showCoverage(command, result);
-  else if (seeds > 1 && states > 0 && violations.length === 0)
-    command.log(`reached ${states - missed} of ${states} rare states; --verbose lists them`);
-  for (const { seed, mode, kind, detail } of result.remarks)
-    command.log(`! remark on --seed ${seed} --seeds 1${mode && ` --mode ${mode}`}\n${indented(`${kind}: ${detail}`)}`);
-  for (const [kind, [first, ...others]] of Map.groupBy(violations, (violation) => violation.kind)) {
-    const { seed, detail, replay } = first!;
-    command.log(`\n${failure(`seed ${seed}, ${kind}\n${indented(detail)}\n  replay: ${replay}`)}`);
-    const more = `${plural(others.length, "more seed")} failed this check: ${others.map((other) => other.seed).join(", ")}`;
-    if (others.length > 0) command.log(prose(`  ${more}`));
-  }
+  const { seeds, violations, replayed } = result;
+  const isComplete = underWay === null && seeds >= asked;
+  if (violations.length > 0) showViolations(command, violations);
+  else if (isComplete && result.undecided === 0) command.log(prose(nothingFound(result)));
   if (violations.length > 0 && unrepeatable) {
     command.log(
       prose(
-        `\n! the replay of seed ${violations[0]!.seed} finds nothing: the same seed does not always give the same run. paxbench test can find the cause`,
+        `! the replay of seed ${violations[0]!.seed} finds nothing: the same seed does not always give the same run. paxbench test can find the cause`,
       ),
     );
   }
-  if (replayed?.followed === false) command.log(prose(`! the replay left its recording: ${replayed.divergence}`));
-  if (replayed?.similarRunFails === true) command.log("! the failure above is that of a similar run");
+  if (replayed?.followed === false)
+    command.log(prose(`! the replay differs from the saved run: ${replayed.divergence}`));
+  if (replayed?.similarRunFails === true)
+    command.log("! the failure above comes from a similar run, not from the saved one");
   if (underWay !== null) command.log(`- interrupted; still running: seed ${underWay.join(", ") || "none"}`);
-  else if (seeds < asked) command.log(`- stopped: ${asked - seeds} of ${asked} seeds were not run`);
-  else if (violations.length === 0 && result.undecided === 0) command.log(prose(nothingFound(result)));
-  if (result.undecided > 0) command.log(`? linearizability of ${result.undecided} histories was not decided`);
+  else if (seeds < asked) command.log(`- stopped early: ${asked - seeds} of ${asked} seeds were not run`);
+  if (result.undecided > 0)
+    command.log(
+      prose(
+        `? The linearizability check reached its limit without a verdict in ${plural(result.undecided, "run")}. Try fewer --clients or a shorter --duration.`,
+      ),
+    );
+  for (const { seed, mode, detail } of result.remarks)
+    command.log(
+      prose(`! warning: ${detail}\n  To repeat this run, use --seed ${seed} --seeds 1${mode && ` --mode ${mode}`}`),
+    );
+  showCounts(command, result, verbose);
   process.exitCode = exitCodeOf(violations.length > 0, underWay !== null, result.undecided > 0);
+};
+
+/** Shows the first failure of each check. */
+const showViolations = (command: Command, violations: readonly FuzzViolation[]): void => {
+  for (const [kind, [first, ...others]] of Map.groupBy(violations, (violation) => violation.kind)) {
+    const { seed, detail, replay } = first!;
+    const more = `${plural(others.length, "more seed")} failed this check: ${others.map((other) => other.seed).join(", ")}`;
+    const lines = [detail, findingHelp(kind), `replay: ${replay}`, others.length > 0 && more].filter(Boolean);
+    command.log(`${failure(`seed ${seed}: ${findingMeaning(kind)}\n${indented(lines.join("\n"))}`)}\n`);
+  }
+};
+
+const showCounts = (command: Command, result: FuzzResult, verbose: boolean): void => {
+  const { protocol, seeds, commands, faults, excluded } = result;
+  const injected = Object.values(faults).reduce((sum, count) => sum + count, 0);
+  const counts = `${plural(seeds, "seed")} with ${plural(commands, "operation")} and ${plural(injected, "injected fault")}`;
+  command.log(prose(`${protocol}: ${counts}${verbose ? "" : " · more: --verbose"}`));
+  if (!verbose) return;
+  command.log(prose(`injected faults: ${listed(faults)}`));
+  if (Object.keys(excluded).length > 0)
+    command.log(prose(`not injected, because the protocol does not claim to handle them: ${listed(excluded)}`));
+  showCoverage(command, result);
 };
 
 /** Ends the output for several protocols. The exit code is that of the worst result. */
@@ -121,7 +141,7 @@ export const showFuzzList = (command: Command, { results }: FuzzResults, isInter
   if (failed.length > 0) command.log(failure(`failed: ${failed.join(", ")}`));
   else if (isInterrupted) command.log(`- interrupted at ${results.at(-1)!.protocol}`);
   else if (open.length > 0) command.log(`? not decided: ${open.join(", ")}`);
-  else command.log(`✓ nothing found in ${results.length} protocols`);
+  else command.log(`✓ no violation found in ${results.length} protocols`);
   process.exitCode = exitCodeOf(failed.length > 0, isInterrupted, open.length > 0);
 };
 
@@ -131,13 +151,13 @@ const exitCodeOf = (hasFailed: boolean, isInterrupted: boolean, isUndecided: boo
 /** A fix usually changes the run, but so may a change that only hides the bug. Only the same run earns a ✓. */
 const nothingFound = ({ replayed, remarks }: FuzzResult): string => {
   // Only runs of `exec:` nodes have no mode. Their remarks say that evidence is missing, and the others that progress was slow.
-  if (remarks.some(({ mode }) => mode === "")) return "! nothing found, but see the remarks above";
-  if (replayed === undefined || replayed.followed === true) return "✓ nothing found";
+  if (remarks.some(({ mode }) => mode === "")) return "! no violation found, but see the warnings below";
+  if (replayed === undefined || replayed.followed === true) return "✓ no violation found";
   const doubt =
     replayed.followed === false
       ? "this is not the saved run"
       : "the case records no requests, so this may not be the saved run";
-  return `- nothing found, but ${doubt}. To confirm a fix, fuzz the protocol again`;
+  return `- no violation found, but ${doubt}. To confirm a fix, fuzz the protocol again`;
 };
 
 const showCoverage = (command: Command, { coverage, neverReached }: FuzzResult): void => {
@@ -146,7 +166,7 @@ const showCoverage = (command: Command, { coverage, neverReached }: FuzzResult):
     const rows = reached.map(([state, { times, seeds }]) => [state, String(times), String(seeds)]);
     command.log(`\n${table(["rare state", "times", "seeds"], rows)}\n`);
   }
-  if (neverReached.length > 0) command.log(prose(`never reached: ${neverReached.join("; ")}`));
+  if (neverReached.length > 0) command.log(prose(`rare states that no seed reached: ${neverReached.join("; ")}`));
 };
 
 const listed = (counts: Tally["faults"]): string =>

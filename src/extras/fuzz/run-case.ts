@@ -30,6 +30,7 @@ import { steadyWorkload } from "./steady.ts";
 import { transactionSettingsOf } from "./transactions.ts";
 import type { WalkCase } from "./walked.ts";
 import { workloadIn } from "./workload.ts";
+import { plural } from "../../report/text.ts";
 
 /**
  * A checker's report. `liveness` means that requests stayed open although all faults were healed, `exception` that the
@@ -183,11 +184,11 @@ export const prepareCase = (given: Subject, fuzzCase: FuzzCase, hooks: Simulatio
     const layout = new Layout(settings);
     const late =
       open > 0
-        ? layout.inGroup({ detail: `${open} requests open` }, stalledGroup).detail
+        ? layout.inGroup({ detail: `${plural(open, "request")} still had no reply` }, stalledGroup).detail
         : move !== undefined
-          ? `the move of range ${move.range} to partition ${move.target} is open`
+          ? `the move of range ${move.range} to partition ${move.target} had not completed`
           : wantsMembers && settledAfter === null
-            ? "a change of members is open, or some member has not heard of it,"
+            ? "a membership change had not completed, or some member had not heard of it,"
             : null;
     const liveness: Finding[] =
       late === null
@@ -196,7 +197,7 @@ export const prepareCase = (given: Subject, fuzzCase: FuzzCase, hooks: Simulatio
             {
               kind: "liveness",
               detail: [
-                `${late} 30 s after everything was healed`,
+                `${late} 30 s after all faults were healed`,
                 ...(open === 0 && layout.manager !== null ? [] : statusLines(statuses)),
               ].join("\n"),
             },

@@ -65,11 +65,10 @@ export class ClusterMonitor {
   get events(): ClusterEvent[] {
     const { layout } = this;
     const all = this.groups.flatMap(({ overview }, group) =>
-      overview.events.flatMap((event) => {
+      overview.events.flatMap(({ changesMembers, ...event }) => {
         const sharing = layout.groupsOn(layout.groups[group]!.nodes[0]!);
         // Groups that share a node all notice its faults.
-        const isOfNode =
-          (event.kind === "fault" || event.kind === "repair") && !/^(?:members|add|remove|replace) /.test(event.text);
+        const isOfNode = (event.kind === "fault" || event.kind === "repair") && changesMembers !== true;
         if (sharing.length > 1 && isOfNode) return group === 0 ? event : [];
         if (layout.manager === null) return event;
         const mark = event.mark && `${group === layout.manager ? "M" : `P${group}`} ${event.mark}`;

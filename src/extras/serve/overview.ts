@@ -21,6 +21,11 @@ export interface ClusterEvent {
   readonly since?: number;
 }
 
+interface GroupEvent extends ClusterEvent {
+  /** A membership change concerns one group, whereas other steps hit all groups on a node. */
+  readonly changesMembers?: boolean;
+}
+
 export interface Seen {
   /** This is null if the replica's process is not under this program's control. */
   readonly process: "running" | "paused" | "down" | null;
@@ -47,7 +52,7 @@ const outages: Partial<Record<State, string>> = {
 
 export class Overview {
   readonly availability: Availability;
-  readonly events: ClusterEvent[] = [];
+  readonly events: GroupEvent[] = [];
   conditions: readonly Condition[] = [];
   summary: Summary = { state: "starting", hub: null, connected: [], members: 0, quorum: 0, outageSince: null };
   #firstReportAt = Infinity;
@@ -67,7 +72,13 @@ export class Overview {
   injecting(fault: Fault): void {
     const text = faultText(fault);
     const kind = fault.type === "heal" || fault.type === "restart" ? "repair" : "fault";
-    this.note(kind, "replica" in fault ? text.replace(/\b\d+/, "replica $&") : text, text.replace(/ for .*/, ""));
+    this.#add({
+      time: Date.now() / 1000,
+      kind,
+      text: "replica" in fault ? text.replace(/\b\d+/, "replica $&") : text,
+      mark: text.replace(/ for .*/, ""),
+      changesMembers: ["members", "add", "remove", "replace"].includes(fault.type),
+    });
     if (fault.type === "crash") this.#crashed.push(fault.replica);
     this.availability.changed(performance.now());
   }
@@ -104,7 +115,7 @@ export class Overview {
     this.#enter({ ...verdict, state });
   }
 
-  #add(event: ClusterEvent): void {
+  #add(event: GroupEvent): void {
     this.events.push(event);
     if (this.events.length > maxEvents) this.events.shift();
   }

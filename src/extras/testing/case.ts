@@ -8,6 +8,8 @@ import type { SimulationOutcome } from "../../hosts/sim/simulation.ts";
 import type { SimulationHooks } from "../../hosts/sim/world.ts";
 import { historyFindings, type Subject } from "../fuzz/run-case.ts";
 import { simulateProtocol, type TestRun } from "./simulation.ts";
+import { findingTitle } from "../../report/spacetime/finding.ts";
+import { plural } from "../../report/text.ts";
 
 /** A case passes if `failures` yields nothing. */
 export interface Case {
@@ -76,7 +78,7 @@ export function* checkedRun(
     { ...bounded(), ...hooks, ...(history && { history }) },
   );
   const { violations, failed, unknown, recorder, executedCommands, statuses } = outcome;
-  for (const { check, detail } of violations) yield `${check}: ${detail}`;
+  for (const { check, detail } of violations) yield `${findingTitle(check)}: ${detail}`;
   if (history !== null) {
     const { findings } = historyFindings(tested, history, undefined, { seed: 1, readBy: run.readBy });
     for (const { kind, detail } of findings) yield `${kind}: ${detail}`;
@@ -84,14 +86,14 @@ export function* checkedRun(
   const open = failed + unknown;
   if (open > 0) {
     yield [
-      `liveness: ${open} requests open 30 s after the load ended and everything was healed`,
+      `liveness: ${plural(open, "request")} still had no reply 30 s after the load ended and all faults were healed`,
       ...statusLines(statuses),
     ].join("\n");
   }
   if (run.measured !== false && recorder.counts.completed === 0) yield "liveness: no request was answered";
   if (outcome.gone.length > 0) yield `these members are down at the end: ${outcome.gone.join(", ")}`;
   if (new Set(executedCommands.filter((count) => count !== null)).size > 1)
-    yield `replicas executed ${executedCommands.join(", ")} commands`;
+    yield `the replicas executed different numbers of commands: ${executedCommands.map((count) => count ?? "down").join(", ")}`;
   return outcome;
 }
 

@@ -29,6 +29,7 @@ import { progressRunsFor } from "./progress-runs.ts";
 import { simulateProtocol, traceOf, type TestRun } from "./simulation.ts";
 import { takeoverCases } from "./takeovers.ts";
 import { conformanceRunsFor } from "./conformance-runs.ts";
+import { findingTitle } from "../../report/spacetime/finding.ts";
 
 export interface ConformanceCase {
   readonly name: string;
@@ -220,7 +221,7 @@ const linkPatternCases = (
   const linked = promised ?? majorityOf(replicas);
   const [patterns, count] = sampleOf(linkPatterns(replicas, linked), share);
   const found = (some: readonly string[], effect: string): string =>
-    `${some.length} of ${patterns.length} patterns ${effect}, for example ${some.at(-1)}`;
+    `${some.length} of ${patterns.length} patterns of broken links ${effect}, for example when the links that work are ${some.at(-1)}`;
   const failures = function* () {
     const failing = { stopped: [] as string[], interrupted: [] as string[] };
     for (const pattern of patterns) {
@@ -296,13 +297,13 @@ const fuzzCases = (
       const draw = (within: CaseLimits): FuzzCase => timedCaseOf(subject, seed, within);
       const { findings, remarks = [] } = runCase(subject, draw(limits));
       const [[first], [remark]] = [findings, remarks];
-      if (remark !== undefined) onRemark(`seed ${seed}, ${remark.kind}: ${remark.detail}`);
+      if (remark !== undefined) onRemark(`seed ${seed}, ${findingTitle(remark.kind)}: ${remark.detail}`);
       if (first !== undefined) {
         const { finding, limits: smallest } = await shrink(draw, limits, first, attemptsAt(subject, first));
         throw new Error(
           failureText(
             name,
-            [`seed ${seed}, ${finding.kind}: ${finding.detail}`],
+            [`seed ${seed}, ${findingTitle(finding.kind)}: ${finding.detail}`],
             replayOf(typed, { seed, limits: smallest }),
           ),
         );
@@ -314,7 +315,7 @@ const fuzzCases = (
         throw new Error(
           failureText(
             name,
-            [`seed ${seed}, ${other.kind}: ${other.detail}`],
+            [`seed ${seed}, ${findingTitle(other.kind)}: ${other.detail}`],
             replayOf(typed, { seed, limits: inSteps }),
           ),
         );

@@ -18,6 +18,7 @@ import type { CheckedGroup } from "../../hosts/sim/checked-group.ts";
 import { statesOf } from "../../hosts/sim/checked-replica.ts";
 import { quorumOf } from "./tolerance.ts";
 import type { Walk } from "./walk.ts";
+import { plural } from "../../report/text.ts";
 
 const drainLimit: Micros = 30 * second;
 const requestTimeout: Micros = 2 * second;
@@ -48,17 +49,20 @@ export const whyUnsettled = (walk: Walk): { readonly kind: CheckName | "liveness
   const group = groups[open[0]?.group ?? 0]!;
   // A flood of messages ends the drain before its time, and is then the fault to look for.
   const flood = walk.sent > maxMessages * groups.length ? `after a flood of ${walk.sent} messages` : null;
-  const when = flood ?? `${drainLimit / second} s after everything was healed`;
+  const when = flood ?? `${drainLimit / second} s after all faults were healed`;
   if (open.length > 0 || operator.pending !== null) {
-    const what = open.length > 0 ? `${open.length} requests` : "a change of members";
+    const what =
+      open.length > 0
+        ? `${plural(open.length, "request")} still had no reply`
+        : "a membership change had not completed";
     const statuses = replicasOf(walk, group).map(({ engine }) => engine?.status() ?? null);
-    const lines = [`${what} open ${when}`, ...statusLines(statuses)];
+    const lines = [`${what} ${when}`, ...statusLines(statuses)];
     return walk.layout.inGroup({ kind: "liveness", detail: lines.join("\n") } as const, group.id);
   }
   if (walk.agents.areBusy) {
     const { movingRange } = walk.agents;
     const what = movingRange < 0 ? "a request of a node's agent" : `the move of range ${movingRange}`;
-    return { kind: "liveness", detail: `${what} is open ${when}` };
+    return { kind: "liveness", detail: `${what} had not completed ${when}` };
   }
   const [violation] = groups.flatMap((each) => {
     const state = stateOf(walk, each);

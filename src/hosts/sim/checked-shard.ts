@@ -107,7 +107,7 @@ export class CheckedShard implements RangeObserver {
   renewed(client: number, sequence: number, generation: number, kept: readonly LatestRequest[]): void {
     if (this.#replica.isTraitor) return;
     const renewal = `${client}.${sequence}${this.#tenure === null ? "" : ` of range ${this.#tenure.range}`}`;
-    const violation = this.#ledgers.keptSessions.renewed(renewal, generation, kept);
+    const violation = this.#ledgers.keptSessions.renewed(this.#self, renewal, generation, kept);
     if (violation !== null) this.#replica.violated(violation, "invariants");
   }
 

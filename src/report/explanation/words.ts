@@ -1,7 +1,7 @@
 /** Puts the steps of an explanation into the words that the terminal and the page share. */
 import type { RunResult } from "../../bench/result/result.ts";
 import type { ExplainedRequest, ExplainedStep } from "../../hosts/sim/explain/explanation.ts";
-import type { TimePart } from "../../hosts/sim/explain/steps.ts";
+import { notYetSent, type TimePart } from "../../hosts/sim/explain/steps.ts";
 import { settingsNamed } from "../series/spoken.ts";
 import { duration, plural } from "../text.ts";
 
@@ -18,7 +18,7 @@ export const partTitles: Readonly<Record<TimePart, string>> = {
 };
 
 export function stepText({ kind, name, from, to, site, partial, command }: ExplainedStep): string {
-  if (kind === "wait" && command && name.startsWith("its client")) return "before its client sent it";
+  if (kind === "wait" && command && name === notYetSent) return "before its client sent it";
   const texts = {
     message: `${name}, ${from} → ${to}`,
     link: `${name} held up by the link from ${site}`,
@@ -27,12 +27,12 @@ export function stepText({ kind, name, from, to, site, partial, command }: Expla
     timer: `timer ${name} at ${site}`,
     wait: site === undefined || name === partTitles.unknown ? name : `wait at ${site} for ${name}`,
   };
-  return texts[kind] + (partial ? " (the rest of it)" : "");
+  return texts[kind] + (partial ? " (already under way)" : "");
 }
 
 function wayOf({ own, command }: ExplainedStep): string {
-  if (own) return "its own way again";
-  if (command === undefined) return "waits for steps that belong to no known command";
+  if (own) return "then the request itself continues";
+  if (command === undefined) return "waits for other work of the protocol";
   return `waits for ${command.name} from ${command.site}${command.path ? `, which took the ${command.path} path` : ""}`;
 }
 

@@ -83,7 +83,7 @@ describe("a case", () => {
     )!;
     expect(runCase(subject, drawn).findings).toEqual([]);
     expect(runCase(deaf, drawn).findings).toMatchObject([
-      { kind: "liveness", detail: expect.stringMatching(/^a change of members is open/) as string },
+      { kind: "liveness", detail: expect.stringMatching(/^a membership change had not completed/) as string },
     ]);
   });
 });

@@ -70,9 +70,13 @@ describe("a suite", () => {
     const remarks: string[] = [];
     const options = { seeds: 1, onRemark: (remark: string) => remarks.push(remark) };
     expect(await resultOf(await suiteOf(halting(""), options), name)).toBe("passed");
-    expect(remarks).toEqual([expect.stringMatching(/^13 of 13 patterns stop service, for example only: \[\[/)]);
+    expect(remarks).toEqual([
+      expect.stringMatching(
+        /^13 of 13 patterns of broken links stop service, for example when the links that work are only: \[\[/,
+      ),
+    ]);
     expect(await resultOf(await suiteOf(halting("quorumSize: () => 3,"), options), name)).toMatch(
-      /although quorumSize is 3, 13 of 13 patterns stop service, .*\n {2}replay: paxbench test .* --seeds 1$/,
+      /although quorumSize is 3, 13 of 13 patterns of broken links stop service, .*\n {2}replay: paxbench test .* --seeds 1$/,
     );
   });
 
@@ -125,7 +129,7 @@ describe("a suite", () => {
       "a replica that stays behind, and asks what it says of itself",
       "three replicas",
       deaf,
-      /^ {2}converged: replica 2 ended with 0 keys, 0{16} \(place 2\), replica 0 with .* \(place 0\)$/m,
+      /^ {2}[a-z ]+: replica 2 ended with 0 keys, 0{16} \(place 2\), replica 0 with .* \(place 0\)$/m,
     ],
     [
       "a leader that changes though nothing is wrong",

@@ -15,7 +15,7 @@ test("a flood of messages is not reported as 30 s without a reply", () => {
   const settings = { protocol, options, workload, workloadOptions, replicas: 3, clients: 3, seed: 1 };
   const walk = new Walk(settings, new RecordedHistory());
   walk.do({ type: "request", client: 0, replica: 0 });
-  expect(whyUnsettled(walk).detail).toMatch(/^1 requests open 30 s after everything was healed\n/);
+  expect(whyUnsettled(walk).detail).toMatch(/^1 request still had no reply 30 s after all faults were healed\n/);
   walk.sent = 300_001;
-  expect(whyUnsettled(walk).detail).toMatch(/^1 requests open after a flood of 300001 messages\n/);
+  expect(whyUnsettled(walk).detail).toMatch(/^1 request still had no reply after a flood of 300001 messages\n/);
 });

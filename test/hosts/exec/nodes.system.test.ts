@@ -183,7 +183,7 @@ describe("fuzz and test", { timeout }, () => {
     const flags = "--seed 3 --seeds 1 --replicas 2 --duration 1s --set reads=1".split(" ");
     const { code, stdout } = await runCommand(["fuzz", "-p", specOf("correct"), ...flags], scratch);
     expect([code, stdout.includes("✓")]).toEqual([0, false]);
-    expect(verdictsIn(stdout)).toMatchSnapshot();
+    expect(verdictsIn(stdout).replace(/^.*: 1 seed with .*\n/m, "")).toMatchSnapshot();
   });
 
   sampled(test, [

@@ -2,6 +2,7 @@ import { describe, expect, test } from "vitest";
 import { messageText } from "../../../src/report/spacetime/labels.ts";
 import { spacetimePage, type Caption } from "../../../src/report/spacetime/page.ts";
 import type { TracedRun, TraceEvent } from "../../../src/hosts/sim/trace.ts";
+import { checkTitle } from "../../../src/report/verdict.ts";
 
 const caption: Caption = {
   title: "chatter",
@@ -90,7 +91,7 @@ describe("a space-time diagram", () => {
     const detail = 'key "k": replica 1 <wrong>\nsecond line';
     const broken: TraceEvent[] = [...put, { at: 60_000, lane: 1, type: "violated", check: "ledger", detail }];
     const text = spacetimePage(runOf(broken), { ...caption, finding: { kind: "ledger", detail } });
-    expect(text).toContain("✗ ledger: key &#34;k&#34;: replica 1 &#60;wrong&#62;</p>");
+    expect(text).toContain(`✗ ${checkTitle("ledger")}: key &#34;k&#34;: replica 1 &#60;wrong&#62;</p>`);
     expect(text.split("<details>").map((part) => count(part, /<g class="violation">/g))).toEqual([1, 1]);
     expect(text).toContain("second line</pre>");
   });

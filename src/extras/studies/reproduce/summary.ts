@@ -9,9 +9,10 @@ export const reproductionSummary = ({ figures }: ReproductionFile): string => fi
 const figureText = (figure: ReproducedFigure): string =>
   [
     prose(
-      `${figure.id}: ${figure.title}\n${figure.paper}; ${figure.figure}\nsimulated: all our times are virtual${figure.costs === null ? "" : `; CPU costs ${figure.costs}`}`,
+      `${figure.id}: ${figure.title}\n${figure.paper}; ${figure.figure}\nour values are simulated${figure.costs === null ? "" : `; CPU costs ${figure.costs}`}`,
     ),
     pointTable(figure),
+    prose(legend(figure)),
     prose(`the paper's setup: ${figure.setup}`),
     ...listed("not stated in the paper, and inferred", figure.inferred),
     ...listed("differences from the paper", figure.differs),
@@ -57,6 +58,15 @@ const pointTable = ({ points, unit, relativeTo }: ReproducedFigure): string => {
     2,
   );
 };
+
+const legend = ({ points }: ReproducedFigure): string =>
+  [
+    `"to paper" is how far our value is from the paper's, and ✓ means that they agree within the tolerance below.`,
+    points.some(({ theory }) => theory !== null) && '"closed form" is calculated from a formula, without a run.',
+    points.some(({ readOffPlot }) => readOffPlot) && '"(plot)" marks a value that was read off a plot in the paper.',
+  ]
+    .filter(Boolean)
+    .join(" ");
 
 /** Formats a published value, as in "≥ 10,000" or "87.0 ± 2 (plot)". */
 const paper = ({ paper: printed, error, atLeast, atMost, readOffPlot }: ReproducedPoint): string =>

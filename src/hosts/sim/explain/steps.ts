@@ -48,6 +48,9 @@ function stepOf({ kind, name, from, place, start, end }: Span, since: Micros, ow
   return { kind, name, from, place, time: end - Math.max(start, since), own, isPartial: start < since, awaited, part };
 }
 
+/** The name of a wait for a command that its client has yet to send. Results store it. */
+export const notYetSent = "its client to send it";
+
 export const unexplained = (place: Cause["place"], start: Micros, end: Micros): Step =>
   stepOf({ kind: "wait", name: unknownCause, from: place, place, start, end }, start, true);
 
@@ -107,7 +110,7 @@ function waitBetween(anchor: Cause, last: Cause, operation: Operation, due: Micr
     own ? undefined : owners.find((other) => other !== operation && other.ended >= operation.began);
   const steps = causes.map((cause) => stepOf(cause, since, own, awaitedIn(cause)));
   if (first.name !== "call") return [...steps, unexplained(anchor.place, since, first.start)];
-  return [...steps, stepOf({ ...first, name: "its client to send it", start: since }, since, false, first.owners[0])];
+  return [...steps, stepOf({ ...first, name: notYetSent, start: since }, since, false, first.owners[0])];
 }
 
 /** The engine and the library for protocols pass a request on with these messages. */

@@ -1,0 +1,47 @@
+/** Says what a finding of `fuzz` or `test` means to the author of a protocol. */
+import type { CheckName } from "../../check/violation.ts";
+import { checkTitle } from "../verdict.ts";
+
+const requestNames = "A request is named CLIENT.NUMBER.";
+
+/** Each check has what its failure means, and then how to read the details or where to look. */
+const checks: Readonly<Record<CheckName, readonly [meaning: string, help?: string]>> = {
+  linearizable: ["no single order of the operations explains the replies that clients got"],
+  serializable: ["no serial order of the transactions explains their results"],
+  reads: ["a read returned a state that its client should not have seen"],
+  ledger: ["requests were not executed in one order everywhere", requestNames],
+  converged: [
+    "the replicas ended in different states",
+    "Each state is shown with its hash and the replica's status(). Check how a replica learns the decisions that it missed.",
+  ],
+  exactlyOnce: ["a request did not take effect exactly once", requestNames],
+  durable: ["a request took effect, but a replica lacks it in the end", requestNames],
+  agreement: [
+    "one log position or instance has two different decisions",
+    "A command is named REPLICA.COUNTER after the replica that created it. The counter jumps when that replica restarts.",
+  ],
+  leaders: ["one ballot or term had two leaders"],
+  invariants: ["an assertion failed, or the code threw an exception"],
+  liveness: [
+    "the cluster stopped making progress",
+    "Check that lost messages are sent again, and that timers are set again after they fire and after a restart.",
+  ],
+};
+
+const others: Readonly<Record<string, string>> = {
+  exception: "the run ended with an exception",
+  hang: "the run did not end",
+  machine: "the state machine broke its contract",
+  progress: "the cluster made too little progress",
+  node: "a node's program failed",
+};
+
+const isCheck = (kind: string): kind is CheckName => Object.hasOwn(checks, kind);
+
+export const findingTitle = (kind: string): string => (isCheck(kind) ? checkTitle(kind) : kind);
+
+/** A file of a later version may have a kind that is unknown here. */
+export const findingMeaning = (kind: string): string =>
+  isCheck(kind) ? `${checks[kind][0]} (check "${checkTitle(kind)}")` : (others[kind] ?? kind);
+
+export const findingHelp = (kind: string): string | undefined => (isCheck(kind) ? checks[kind][1] : undefined);
