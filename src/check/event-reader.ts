@@ -169,7 +169,7 @@ export abstract class EventReader<Client, Operation> {
       this.gaps.settle("time");
       if (isSeam)
         throw new UsageError(
-          `${this.#timeless}: has no time, and logs were concatenated; allowed: a time in every event, or --order lines`,
+          `${this.#timeless}: has no time, and logs were concatenated; give every event a time, or use --order lines`,
         );
     }
     const isJoined = back?.isSeam === true && this.#untimed === null;
@@ -265,13 +265,13 @@ export abstract class EventReader<Client, Operation> {
     }
     this.#hasCalls ??= type === "invoke" || !this.#isTransactional;
     if (!this.#hasCalls) {
-      if (type === "invoke") reject("invoke after a completion that had none; allowed: invoke first");
+      if (type === "invoke") reject("invoke after a completion that had none; put each invoke before its completion");
       this.invoked++;
       this.complete(this.begin(event), event);
     } else if (type === "invoke") {
       if (open !== undefined)
         reject(
-          `process ${json(client)} invokes ${f} while its ${open.call.f} of line ${open.call.line} is open; allowed: one at a time`,
+          `process ${json(client)} invokes ${f} while its ${open.call.f} of line ${open.call.line} is open; a process must finish one operation before it invokes the next`,
         );
       this.invoked++;
       this.#open.set(slot, { call: event, operation: this.begin(event) });
@@ -279,7 +279,7 @@ export abstract class EventReader<Client, Operation> {
       const { call, operation } = open ?? this.#refuseUnopened(recorded, client);
       if (call.f !== f || call.key !== key)
         reject(
-          `${type} of ${f} ${json(key)} for process ${json(client)}; allowed: what it invoked on line ${call.line}: ${call.f} ${json(call.key)}`,
+          `${type} of ${f} ${json(key)} for process ${json(client)}; it must repeat what it invoked on line ${call.line}: ${call.f} ${json(call.key)}`,
         );
       this.#open.delete(slot);
       this.complete(operation, event);
@@ -335,7 +335,7 @@ export abstract class EventReader<Client, Operation> {
     if (this.#hasKeys !== (key !== null)) {
       this.gaps.settle("key", "repeatedKey");
       reject(
-        `key is ${json(key ?? undefined)}, those before are ${this.#hasKeys ? "not" : "missing"}; allowed: a key in all operations, or in none`,
+        `key is ${json(key ?? undefined)}, those before are ${this.#hasKeys ? "not" : "missing"}; give a key in all operations, or in none`,
       );
     }
     return key ?? "";

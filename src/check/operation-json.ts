@@ -39,7 +39,9 @@ export const answeredOf = (asked: Access, value: unknown, line: number): Value =
   if (f === "read" || f === "swap") return scalar(`ok of ${f}`, value);
   const repeated = argumentOf(asked);
   if (value !== null && value !== undefined && value !== repeated && textOf(value) !== textOf(repeated)) {
-    reject(`ok of ${f} has value ${json(value)}; allowed: what it invoked on line ${line}, ${json(repeated)}, or null`);
+    reject(
+      `ok of ${f} has value ${json(value)}; it must repeat what it invoked on line ${line}, ${json(repeated)}, or null`,
+    );
   }
   return null;
 };
@@ -47,7 +49,7 @@ export const answeredOf = (asked: Access, value: unknown, line: number): Value =
 export const limitOf = (value: unknown): number =>
   Number.isSafeInteger(value) && (value as number) >= 0
     ? (value as number)
-    : reject(`scan has value ${json(value)}; allowed: how many keys at most`);
+    : reject(`scan has value ${json(value)}; allowed: a whole number, which limits the keys`);
 
 export const entriesOf = (value: unknown): NonNullable<ScanOperation["result"]> => {
   const allowed = "allowed: a list of [key, value]";
@@ -55,7 +57,7 @@ export const entriesOf = (value: unknown): NonNullable<ScanOperation["result"]> 
   return value.map((entry: unknown) => {
     if (!Array.isArray(entry) || entry.length !== 2 || typeof entry[0] !== "string")
       return reject(`ok of scan has ${json(entry)}; ${allowed}`);
-    if (entry[1] === null) return reject(`ok of scan has ${json(entry)}; allowed: keys that are there`);
+    if (entry[1] === null) return reject(`ok of scan has ${json(entry)}; a scan must return only keys that exist`);
     return [entry[0], scalar("ok of scan", entry[1])] as const;
   });
 };
@@ -75,14 +77,14 @@ export const accessesOf = (value: unknown): Access[] => {
 export const answeredAccesses = (asked: readonly Access[], value: unknown, line: number): Access[] => {
   if (!Array.isArray(value) || value.length !== asked.length) {
     return reject(
-      `ok of txn has value ${json(value)}; allowed: what it invoked on line ${line}, with what its reads saw`,
+      `ok of txn has value ${json(value)}; it must repeat what it invoked on line ${line}, with what its reads saw`,
     );
   }
   return asked.map((access, i) => {
     const [name, key, answer] = microOf("ok of txn", value[i]);
     if (oneOf("f in txn", name, keyFunctions) !== access.f || key !== access.key) {
       return reject(
-        `ok of txn has ${json(value[i])}; allowed: what it invoked on line ${line}: ${json(microJson(access, false))}`,
+        `ok of txn has ${json(value[i])}; it must repeat what it invoked on line ${line}: ${json(microJson(access, false))}`,
       );
     }
     return { ...access, result: answeredOf(access, answer, line) };

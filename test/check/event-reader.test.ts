@@ -49,7 +49,7 @@ describe.each(["kv", "rw-register", "list-append"] as const)("%s", (model) => {
     ["h:3: ok of process 0, which has nothing open", [call, ok, ok]],
     ['h:1: key of txn is "x"', [{ ...call, key: "x" }]],
   ])("refuses with %s", (message, events) => {
-    expect(() => check(events)).toThrow(`${message}; allowed`);
+    expect(() => check(events)).toThrow(`${message}; `);
   });
 
   test("recommends no other model for a doubtful outcome", () => {

@@ -275,9 +275,9 @@ test.each([
   [
     "a page in no folder",
     [stale, "--html", join(folder, "none", "a.html")],
-    /^paxbench: --html \S+: cannot write there \(ENOENT\); allowed: .*\n$/,
+    /^paxbench: --html \S+: cannot write there \(ENOENT\); name a file .*\n$/,
   ],
-  ["a page that is a folder", [stale, "--html", folder], /^paxbench: --html \S+: a folder; allowed: a file\n$/],
+  ["a page that is a folder", [stale, "--html", folder], /^paxbench: --html \S+: is a folder; name a file\n$/],
   ["no memory", [good, "--memory", "0"], /^paxbench: --memory 0: allowed: a whole number of MiB in 1\.\.9999999\n$/],
 ])("%s is refused in one line", async (_, args, message) => {
   const { code, out, err } = await check(...args);

@@ -209,7 +209,7 @@ describe("what is wrong, where, and what is allowed", () => {
     [
       "a key suddenly missing",
       [invoke("read"), ok("read"), invoke("read", null, { key: undefined })],
-      "h.jsonl:3: key is missing, those before are not; allowed: a key in all operations, or in none",
+      "h.jsonl:3: key is missing, those before are not; give a key in all operations, or in none",
     ],
     ["a transaction on a key", [invoke("txn", [])], 'h.jsonl:1: key of txn is "k"; allowed: null'],
     [
@@ -235,17 +235,17 @@ describe("what is wrong, where, and what is allowed", () => {
     [
       "a transaction that asks and is answered another",
       [invoke("txn", [["w", "x", 1]], { key: null }), ok("txn", [["w", "y", 1]], { key: null })],
-      'h.jsonl:2: ok of txn has ["write","y",1]; allowed: what it invoked on line 1: ["w","x",1]',
+      'h.jsonl:2: ok of txn has ["write","y",1]; it must repeat what it invoked on line 1: ["w","x",1]',
     ],
     [
       "one that wrote something else",
       [invoke("txn", [["w", "x", 1]], { key: null }), ok("txn", [["w", "x", 2]], { key: null })],
-      "h.jsonl:2: ok of write has value 2; allowed: what it invoked on line 1, 1, or null",
+      "h.jsonl:2: ok of write has value 2; it must repeat what it invoked on line 1, 1, or null",
     ],
     [
       "one without results",
       [invoke("txn", [["r", "x", null]], { key: null }), ok("txn", null, { key: null })],
-      "h.jsonl:2: ok of txn has value null; allowed: what it invoked on line 1, with what its reads saw",
+      "h.jsonl:2: ok of txn has value null; it must repeat what it invoked on line 1, with what its reads saw",
     ],
     [
       "an append in a transaction to a number",
@@ -262,8 +262,16 @@ describe("what is wrong, where, and what is allowed", () => {
       'h.jsonl:1: append to key "x", where line 1 puts',
     ],
     ["a scan from nowhere", [invoke("scan", 1, { key: null })], "h.jsonl:1: key of scan is missing; allowed: a string"],
-    ["a scan without limit", [invoke("scan")], "h.jsonl:1: scan has value null; allowed: how many keys at most"],
-    ["a scan of half a key", [invoke("scan", 0.5)], "h.jsonl:1: scan has value 0.5; allowed: how many keys at most"],
+    [
+      "a scan without limit",
+      [invoke("scan")],
+      "h.jsonl:1: scan has value null; allowed: a whole number, which limits the keys",
+    ],
+    [
+      "a scan of half a key",
+      [invoke("scan", 0.5)],
+      "h.jsonl:1: scan has value 0.5; allowed: a whole number, which limits the keys",
+    ],
     [
       "a scan without result",
       [invoke("scan", 1), ok("scan")],
@@ -277,7 +285,7 @@ describe("what is wrong, where, and what is allowed", () => {
     [
       "a scan of what is not there",
       [invoke("scan", 1), ok("scan", [["k", null]])],
-      'h.jsonl:2: ok of scan has ["k",null]; allowed: keys that are there',
+      'h.jsonl:2: ok of scan has ["k",null]; a scan must return only keys that exist',
     ],
     [
       "a time of day",
@@ -293,17 +301,17 @@ describe("what is wrong, where, and what is allowed", () => {
     [
       "two open operations",
       [invoke("write", 1), invoke("read")],
-      "h.jsonl:2: process 0 invokes read while its write of line 1 is open; allowed: one at a time",
+      "h.jsonl:2: process 0 invokes read while its write of line 1 is open; a process must finish one operation before it invokes the next",
     ],
     [
       "another f",
       [invoke("write", 1), ok("read", 1)],
-      'h.jsonl:2: ok of read "k" for process 0; allowed: what it invoked on line 1: write "k"',
+      'h.jsonl:2: ok of read "k" for process 0; it must repeat what it invoked on line 1: write "k"',
     ],
     [
       "another key",
       [invoke("read"), ok("read", 1, { key: "l" })],
-      'h.jsonl:2: ok of read "l" for process 0; allowed: what it invoked on line 1: read "k"',
+      'h.jsonl:2: ok of read "l" for process 0; it must repeat what it invoked on line 1: read "k"',
     ],
     [
       "another key at info",
@@ -313,7 +321,7 @@ describe("what is wrong, where, and what is allowed", () => {
     [
       "another value",
       [invoke("write", 1), ok("write", 2)],
-      "h.jsonl:2: ok of write has value 2; allowed: what it invoked on line 1, 1, or null",
+      "h.jsonl:2: ok of write has value 2; it must repeat what it invoked on line 1, 1, or null",
     ],
     ["a delete of a value", [invoke("delete", 1)], "h.jsonl:1: invoke of delete has value 1; allowed: null"],
     [

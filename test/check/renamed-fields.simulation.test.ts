@@ -124,7 +124,9 @@ const expectSameVerdicts = (format: Case, seeds: readonly number[]) => {
         const result = resultOf(format, edited);
         const isStated = optional.some(([field, statement]) => field.test(path) && statement.test(result.readAs ?? ""));
         if (newName === null && (isStated || isUnnoticeable(format, path, isEverywhere))) continue;
-        const isRefused = /^h:\d+: .*allowed/.test(result.refusal ?? "");
+        const isRefused = /^h:\d+: .*(?:allowed|; (?:give|spell|put|use|\w+ must|a \w+ must) )/.test(
+          result.refusal ?? "",
+        );
         expect(isRefused ? verdict : result.verdict, `seed ${seed}: ${edit}: ${result.refusal ?? result.readAs}`).toBe(
           verdict,
         );

@@ -69,7 +69,7 @@ class Translation {
       const found = listOf(results);
       if (done && found.length !== steps.length)
         reject(
-          `a txn has ${steps.length} operations in its branch, and ${found.length} Results; allowed: one for each`,
+          `a txn has ${steps.length} operations in its branch, and ${found.length} Results; there must be one for each`,
         );
       const leased: Completed[] = [];
       const micros = steps.flatMap((step, index) => this.#micros(step, found[index], leased));

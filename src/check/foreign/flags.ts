@@ -66,7 +66,7 @@ export class Flags {
     for (const [f, { isEverTrue, denied, silent }] of Object.entries({ put: write, cas })) {
       if (isEverTrue && denied.where !== undefined && silent.where !== undefined)
         throw new UsageError(
-          `${silent.where}: success is missing, but true or false in others; allowed: a flag in every ${f}`,
+          `${silent.where}: success is missing, but true or false in others; give a flag in every ${f}`,
         );
     }
     if (write.isEverTrue) unknown(write.silent, "a put without a flag has an unknown outcome");

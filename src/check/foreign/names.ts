@@ -73,9 +73,7 @@ export class Names {
     if (!isField && f !== "delete") return;
     const before = this.#fields.get(plainName(theirs)) ?? ours;
     if (before !== ours)
-      throw new UsageError(
-        `${this.spell(ours, theirs)}: it is also given for ${before}; allowed: one meaning per field`,
-      );
+      throw new UsageError(`${this.spell(ours, theirs)}: it is also given for ${before}; give each field one meaning`);
     this.#fields.set(plainName(theirs), ours);
   }
 
@@ -114,7 +112,7 @@ export class Names {
       const ours = this.field(name);
       if (!Object.hasOwn(renamed, ours) || ours !== plainName(name)) renamed[ours] = record[name];
       else if (essential.has(ours) && !this.isMapped(ours) && textOf(renamed[ours]) !== textOf(record[name]))
-        reject(`${excerpt(name)} repeats ${ours} with another value; allowed: one spelling per field`);
+        reject(`${excerpt(name)} repeats ${ours} with another value; spell each field in one way`);
     }
     return renamed;
   }

@@ -124,7 +124,7 @@ export class Porcupine {
       if (kind === undefined && unused.length > 0) this.#gaps.refuse("kind", unused);
       if (given === undefined) this.#gaps.refuse("id", unused);
       const what = isReturn ? "returns without a call" : `is called again while the call of line ${call!.line} is open`;
-      reject(`id ${json(given)} ${what}; allowed: one call per id, then a return, whose kind is true`);
+      reject(`id ${json(given)} ${what}; there must be one call per id, then a return, whose kind is true`);
     }
 
     const isFlat = !isMapping(record.fields["value"]) && !isReturn;

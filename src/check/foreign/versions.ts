@@ -99,7 +99,7 @@ export class Versions {
       if (version !== undefined) continue;
       if (f === "write" && !omitsZeros)
         refuse(
-          `version is missing; allowed: one in every put, or ${ignored} and ${this.#names.spell("fail", "ErrVersion")}`,
+          `version is missing; give one in every put, or use ${ignored} and ${this.#names.spell("fail", "ErrVersion")}`,
         );
       if (f === "write") remarks.add("a put without a version requires version 0");
       else if (returned < Infinity) remarks.add("a get without a version is checked by its value");

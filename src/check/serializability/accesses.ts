@@ -73,7 +73,7 @@ export class Accesses {
       at += f === "cas" || f === "swap" ? 2 : 1;
     }
     if (!isSame || at !== end)
-      reject(`ok has value ${json(event.value)}; allowed: what it invoked, with what its reads saw`);
+      reject(`ok has value ${json(event.value)}; it must repeat what it invoked, with what its reads saw`);
   }
 
   /** Makes a transaction the writer of its versions. A failed one gives way, so its retry may write the same values. */
@@ -88,7 +88,7 @@ export class Accesses {
       else if (outcome[transaction] !== "fail") {
         const what = `key ${history.keyName[history.accessKey[at]!]} gets ${json(history.value[version])} twice`;
         const where = `lines ${linesOf(history, other)} and ${linesOf(history, transaction)}`;
-        reject(`${what}, on ${where}; allowed: values that are unique for each key, or --model kv`);
+        reject(`${what}, on ${where}; write values that are unique for each key, or use --model kv`);
       }
     }
   }

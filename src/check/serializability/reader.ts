@@ -84,10 +84,10 @@ export class TransactionReader extends EventReader<Process, number> {
       reject("the put is versioned; allowed: --model kv");
     if (version !== undefined) this.remarks.add("versions are not checked");
     if (flag === false && (f === "read" || f === "write"))
-      reject(`the success flag of a ${f} is false; allowed: an error or a status in its place, or --model kv`);
+      reject(`the success flag of a ${f} is false; use an error or a status in its place, or --model kv`);
     if (flag === undefined || (f !== "write" && f !== "cas")) return;
     if (this.#isFlagged.get(f) === (flag === null))
-      reject(`success is given only at times; allowed: a flag in every ${f}, or --model kv`);
+      reject(`success is given only at times; give a flag in every ${f}, or --model kv`);
     this.#isFlagged.set(f, flag !== null);
     if (flag === null && f === "cas") this.remarks.add("a cas without a flag succeeded");
   }

@@ -145,7 +145,7 @@ const read = (request: CheckRequest, { deadline }: Limits, line: ProgressLine) =
   if (stopped === undefined) reader.end(request.order);
   if (reader.keys.includes(machineKey))
     throw new UsageError(
-      `${files[0]}: has the commands of a --machine, which its run has checked; allowed: a history of a store`,
+      `${files[0]}: has the commands of a --machine, which its run has checked; pass the history of a key-value store`,
     );
   if (request.guarantee.consistency === "sequential") reader.requireProcesses();
   const initial = request.initial === undefined ? null : initialOf(request.initial);

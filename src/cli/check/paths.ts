@@ -118,9 +118,8 @@ const mustBeWritable = (file: string): void => {
     accessSync(target, constants.W_OK);
   } catch (error) {
     throw new UsageError(
-      `--html ${file}: cannot write there (${(error as NodeJS.ErrnoException).code ?? String(error)}); allowed: a file in a folder that can be written`,
+      `--html ${file}: cannot write there (${(error as NodeJS.ErrnoException).code ?? String(error)}); name a file in a folder that can be written`,
     );
   }
-  if (target === file && statSync(file).isDirectory())
-    throw new UsageError(`--html ${file}: a folder; allowed: a file`);
+  if (target === file && statSync(file).isDirectory()) throw new UsageError(`--html ${file}: is a folder; name a file`);
 };

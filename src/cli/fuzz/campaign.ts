@@ -71,7 +71,9 @@ export const campaignsOf = async (given: FuzzFlags): Promise<Campaign[]> => {
   const named = namedProtocols([given.protocol ?? ""], cwd);
   for (const { spec } of named.length > 1 ? named : [])
     if (isExec(spec) || (await adapterAt(spec, cwd)) !== null)
-      throw new UsageError(`--protocol ${spec}: it cannot be simulated; allowed: protocols, or one exec:COMMAND alone`);
+      throw new UsageError(
+        `--protocol ${spec}: it cannot be simulated; list only protocols, or fuzz one exec:COMMAND alone`,
+      );
   const protocols = named.length > 1 ? await loadProtocols(named, [], cwd) : [];
   if (protocols.length < 2) return [await campaignOf(given)];
   const single = (["case", "diagram"] as const).find((flag) => given[flag] !== undefined);
@@ -95,7 +97,7 @@ const campaignOf = async (given: FuzzFlags): Promise<Campaign> => {
   const kept = given.case === undefined ? null : (await import("../../extras/fuzz/case-file.ts")).readCase(given.case);
   const protocolName = given.protocol ?? kept?.protocol;
   if (protocolName === undefined)
-    throw new UsageError("--protocol is missing: allowed: a built-in name, a path or a package");
+    throw new UsageError("--protocol is missing; give a built-in name, a path or a package");
   const flags = {
     ...given,
     ...(kept === null
@@ -113,7 +115,7 @@ const campaignOf = async (given: FuzzFlags): Promise<Campaign> => {
     const drawn = faultCountOf(plan.seed, limits);
     if (limits.faults!.some((index) => index >= drawn))
       throw new UsageError(
-        `--faults ${flags.faults}: seed ${plan.seed} has ${drawn} faults; allowed: indexes below that, or none`,
+        `--faults ${flags.faults}: seed ${plan.seed} has ${drawn} faults; use indexes below that, or none`,
       );
   }
   const typed = [...settingsFor(protocol.name, parseSettings(flags.set)).keys()];
@@ -172,9 +174,13 @@ const groupPlanOf = async (flags: Completed, kept: KeptCase | null): Promise<Pla
   );
   const protocol = plan.protocols[0]!;
   if (!protocol.orders && protocol.registers !== true)
-    throw new UsageError(`--protocol ${flags.protocol}: a baseline that orders nothing; allowed: a protocol`);
+    throw new UsageError(
+      `--protocol ${flags.protocol}: this baseline does not order commands, so there is nothing to check; choose a consensus protocol`,
+    );
   if (plan.harness.packetLoss > 0)
-    throw new UsageError(`--set packetLoss=${plan.harness.packetLoss}: fuzz draws it; allowed with run and sweep`);
+    throw new UsageError(
+      `--set packetLoss=${plan.harness.packetLoss}: fuzz chooses it at random; set it only with run and sweep`,
+    );
   if (flags.duration !== undefined && plan.duration < 2_000_000)
     throw new UsageError(`--duration ${flags.duration}: allowed: a time from 2s on`);
   return plan;

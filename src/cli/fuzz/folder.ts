@@ -68,10 +68,10 @@ const shape = z.object({
 /** Validates the folder before a campaign starts. A repeated campaign replaces its files. May throw a `UsageError`. */
 export const prepareFuzzFolder = (folder: string): void => {
   writableFolder("--out", folder);
-  if (!statSync(folder).isDirectory()) throw new UsageError(`--out ${folder}: is a file; allowed: a folder`);
+  if (!statSync(folder).isDirectory()) throw new UsageError(`--out ${folder}: is a file; name a folder`);
   const other = readdirSync(folder).find((name) => !/^(?:fuzz\.json|shard\.json|.+-\d+\.(?:html|json))$/.test(name));
   if (other !== undefined)
-    throw new UsageError(`--out ${folder}: the folder has ${other}; allowed: an absent or empty one, or one of fuzz`);
+    throw new UsageError(`--out ${folder}: the folder has ${other}; use a new or empty folder, or one that fuzz wrote`);
 };
 
 /** Files in the folder are stored by name alone, so that the folder can be moved. */
@@ -106,7 +106,7 @@ export const mergeFuzz = (paths: readonly string[], out: string | undefined): Me
   const { protocol, asked } = shards[0]!;
   const folder = out ?? join("results", "fuzz", protocol.replaceAll(/[^\w+-]/g, "_"));
   if (existsSync(join(folder, shardFile)))
-    throw new UsageError(`--out ${folder}: is the folder of a shard; allowed: another one`);
+    throw new UsageError(`--out ${folder}: is the folder of a shard; choose another folder`);
   prepareFuzzFolder(folder);
   const ranges = mergeRanges(shards.flatMap((shard) => shard.stretches as readonly SeedRange<FuzzViolation>[]));
   const violations = failuresOf(ranges);
@@ -128,5 +128,5 @@ export const mergeFuzz = (paths: readonly string[], out: string | undefined): Me
 
 const readShard = (path: string): z.infer<typeof shape> => {
   if (existsSync(join(path, shardFile))) return readShaped(join(path, shardFile), shape);
-  throw new UsageError(`${path}: has no ${shardFile}; allowed: only folders of fuzz --shard`);
+  throw new UsageError(`${path}: has no ${shardFile}; pass only folders that fuzz --shard wrote`);
 };

@@ -114,7 +114,7 @@ export class Learner {
     const reply = tally.replies.find((each) => each === learned.reply && each.result !== null);
     if (reply === undefined)
       throw new RangeError(
-        `${this.#protocol.name}: learn returned no reply with a result; allowed: one that it was given`,
+        `${this.#protocol.name}: learn returned no reply with a result; it must return one of the replies that it was given`,
       );
     const latency = now - tally.since;
     const accepted = {

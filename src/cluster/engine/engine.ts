@@ -305,7 +305,8 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
   }
 
   forward(to: ReplicaId, command: Command): void {
-    if (to === this.#env.self) throw new RangeError(`forward to ${to}, which is this replica: allowed: others`);
+    if (to === this.#env.self)
+      throw new RangeError(`forward to ${to}, which is this replica; forward only to other replicas`);
     this.#executor.confChanges.passed(command.id);
     this.#transmitTo(to, writeForwarded(this.#host.frame(), "forward", command));
   }
@@ -357,7 +358,9 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
 
   read({ id }: Command, path?: ReadPath): void {
     if (!isOfReads(id) || originOf(id) !== this.#env.self)
-      throw new RangeError(`read of command ${commandName(id)}: allowed: one that onRead got at this replica`);
+      throw new RangeError(
+        `read of command ${commandName(id)}: the command must be one that onRead received at this replica`,
+      );
     this.#reads.answer(id, this.#env.now, path);
   }
 

@@ -252,6 +252,6 @@ export class Injector {
 }
 
 const change = (group: FaultGroup, members: ReplicaSet): void => {
-  if (members === noReplicas) throw new UsageError("a step removes the last member: allowed: replacing it");
+  if (members === noReplicas) throw new UsageError("a step removes the last member: replace it instead");
   group.changeMembers(members);
 };

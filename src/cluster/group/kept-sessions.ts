@@ -13,14 +13,17 @@ export class KeptSessions {
   renewed(replica: ReplicaId, renewal: string, generation: number, kept: readonly LatestRequest[]): string | null {
     const outdated = kept.find(({ sequence }) => sequence < firstSequenceOf(generation + 1 - keptGenerations));
     if (outdated !== undefined) return `it still keeps ${this.#textOf(outdated)}, although that has expired`;
-    const state = new Set([...kept.map((each) => this.#textOf(each)), `a count of ${generation} session cleanups`]);
+    const state = new Set([
+      ...kept.map((each) => this.#textOf(each)),
+      `${generation} as the number of times that old client sessions were cleaned up`,
+    ]);
     if (!this.#states.has(renewal)) this.#states.set(renewal, { by: replica, state });
     const first = this.#states.get(renewal)!;
     const [difference] = state.symmetricDifference(first.state);
     if (difference === undefined) return null;
     const other = first.by === replica ? "it had before its restart" : `replica ${first.by} had`;
     return (
-      `after the same command, it has another state than ${other}, so earlier commands were lost, replaced or reordered. ` +
+      `after the same command, it has a different state than ${other}, so earlier commands were lost, replaced or reordered. ` +
       `The first difference is that it ${state.has(difference) ? "has" : "lacks"} ${difference}`
     );
   }

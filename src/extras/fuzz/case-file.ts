@@ -86,7 +86,7 @@ export const replayCase = async (
   const { readKinds } = capabilitiesOf(protocol);
   if (readBy !== "snapshot" && !readKinds.includes(readBy))
     throw new UsageError(
-      `--case: ${protocol.name} has no ${readBy} reads; allowed: a case that reads by ${readKinds.join(", ")}`,
+      `--case: ${protocol.name} has no ${readBy} reads; use a case that reads by ${readKinds.join(", ")}`,
     );
   const stored = Object.entries(formerValuesOf(protocol))
     .filter(([name]) => given.typed?.includes(name) !== true)

@@ -30,9 +30,7 @@ export const transactionLimitsOf = async (flags: Flags, plan: Plan, protocol: Pr
     return { transactions: "some", times: Object.fromEntries(fixed.map((name) => [name, 0])) };
   }
   if (!isPossible)
-    throw new UsageError(
-      `--workload ${workload.name}: ${protocol.name} has no transactions; allowed: another workload`,
-    );
+    throw new UsageError(`--workload ${workload.name}: ${protocol.name} has no transactions; choose another workload`);
   if (isUnwanted)
     throw new UsageError(
       `--set transactions=${typed.get("transactions")}: allowed without snapshot reads, epsilon and a workload of transactions`,

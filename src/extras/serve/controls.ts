@@ -148,10 +148,7 @@ export class Controls {
     const { manager } = this.#links.layout;
     const group = groupOfScope(fault, manager);
     if (group === manager && changesMembers(fault))
-      throw new Refusal(
-        "conflict",
-        `${fault.type}: a service does not change the manager's members; allowed: a partition`,
-      );
+      throw new Refusal("conflict", `${fault.type}: a service does not change the manager's members; name a partition`);
     if (fault.type === "move") this.#requireMovable(fault.range, fault.to);
     const { leader } = this.#monitor.groups[group]!.view;
     if (leader !== null) this.#faults.led(leader, group);
@@ -234,10 +231,10 @@ export class Controls {
     const absent = membersOf(wanted).find(
       (each) => !hasReplica(members, each) && !this.#links.isResponsive(nodes[each]!),
     );
-    if (absent !== undefined) throw new Forceable(`replica ${absent} does not answer`, "allowed: new members that run");
+    if (absent !== undefined) throw new Forceable(`replica ${absent} does not answer`, "start the new members first");
     const { quorums } = this.#monitor.groups[group]!.surroundings;
     const missing = missingQuorum(quorums, members, wanted, this.#reaches(group));
-    if (missing !== null) throw new NoQuorum(missing, "allowed: a change with both quorums reachable");
+    if (missing !== null) throw new NoQuorum(missing, "make a quorum of both the old and the new members reachable");
   }
 
   /** Returns the links that replicas report, less the faults of this service that their reports may not show yet. */

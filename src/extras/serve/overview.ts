@@ -1,7 +1,7 @@
 /** Turns the replicas' reports into what the dashboard says: one state, each replica's condition, and a list of events. */
 import { hasReplica, membersOf, type ReplicaId, type ReplicaSet } from "../../sdk/core/ids.ts";
 import type { Quorums } from "../../cluster/faults/quorums.ts";
-import type { Fault } from "../../cluster/faults/scenario.ts";
+import { changesMembers, type Fault } from "../../cluster/faults/scenario.ts";
 import { faultText } from "../../report/faults.ts";
 import { areLinked, Availability, type Observation, type State, type Verdict } from "./availability.ts";
 
@@ -77,7 +77,7 @@ export class Overview {
       kind,
       text: "replica" in fault ? text.replace(/\b\d+/, "replica $&") : text,
       mark: text.replace(/ for .*/, ""),
-      changesMembers: ["members", "add", "remove", "replace"].includes(fault.type),
+      changesMembers: changesMembers(fault),
     });
     if (fault.type === "crash") this.#crashed.push(fault.replica);
     this.availability.changed(performance.now());

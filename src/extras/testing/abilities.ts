@@ -134,7 +134,7 @@ function* predict({ protocol, options, replicas }: Tested): Generator<string> {
   for (let site = 0; site < replicas; site++) {
     const form = protocol.closedForm(distancesFrom({ topology, replicas, leader: 0, ask: "nearest" }, site), options);
     if (![form.log, ...Object.values(form).filter((time) => time !== undefined)].every((time) => time >= 0))
-      yield `closedForm returns ${JSON.stringify(form)} at replica ${site}; allowed: times in µs, with one for log`;
+      yield `closedForm returns ${JSON.stringify(form)} at replica ${site}; it must return times in µs, with one for log`;
   }
 }
 

@@ -1,6 +1,7 @@
 /** Encodes and decodes single values, for tests of a protocol's messages and records. */
 import { Reader, Writer } from "../../sdk/core/bytes.ts";
 import type { Codec } from "../../sdk/core/codec.ts";
+import { writeMessage } from "../../sdk/core/bad-field.ts";
 
 export const encoded = (codec: Codec<unknown>, value: unknown): Uint8Array => {
   const writer = new Writer();
@@ -17,4 +18,8 @@ export const decoded = <T>(codec: Codec<T>, bytes: Uint8Array): T => {
 };
 
 /** Copies a value by encoding and decoding it, as every transport does. */
-export const copyOf = <T>(codec: Codec<T>, value: T): T => decoded(codec, encoded(codec as Codec<unknown>, value));
+export const copyOf = <T>(codec: Codec<T>, value: T, write = writeMessage): T => {
+  const writer = new Writer();
+  write(codec, writer, value);
+  return decoded(codec, writer.copy());
+};

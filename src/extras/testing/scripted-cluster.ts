@@ -29,6 +29,7 @@ import type { ReadPath } from "../../sdk/core/read-kind.ts";
 import { sliceOf } from "../../sdk/core/slice.ts";
 import { simulatedCrypto } from "../../hosts/sim/crypto.ts";
 import { copyOf } from "./codecs.ts";
+import { writeRecord } from "../../sdk/core/bad-field.ts";
 
 /** There is no store here, so a snapshot is the list of executed commands. */
 const state = list(command);
@@ -284,7 +285,7 @@ export class ScriptedCluster<M extends Tagged, R extends Tagged, T extends strin
     const effects: Required<Effects<M, R, T>> = {
       ...outbox,
       ahead: outbox,
-      persist: (record) => void journal.push(copyOf(this.#protocol.records, record)),
+      persist: (record) => void journal.push(copyOf(this.#protocol.records, record, writeRecord)),
       setTimer: (timer, delay) => void timers.set(timer, env.now + delay),
       clearTimer: (timer) => void timers.delete(timer),
       forward: (to, command) => void incarnation.forwarded.push({ to, command }),

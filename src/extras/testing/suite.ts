@@ -59,7 +59,9 @@ export const protocolSuite = async (
   const url = resolvePlugin("protocol", spec, process.cwd());
   const module = await loadProtocol(url);
   if (!capabilitiesOf(module).orders && !capabilitiesOf(module).registers)
-    throw new UsageError(`${module.name}: a baseline that orders nothing; allowed: a protocol`);
+    throw new UsageError(
+      `${module.name}: this baseline does not order commands, so there is nothing to check; choose a consensus protocol`,
+    );
   const name = alias ?? module.name;
   const own = Object.fromEntries(settingsFor(name, new Map(Object.entries(options))));
   const values = optionsOf({ name, options: module.options }, own);

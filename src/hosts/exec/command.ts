@@ -27,12 +27,12 @@ export const nodeCommandOf = (spec: string, cwd: string): NodeCommand => {
     throw new UsageError(`--protocol ${spec}: ${problem}`);
   };
   const [first, ...rest] =
-    wordsOf(spec.slice(spec.indexOf(":") + 1)) ?? refuse("a quote is not closed; allowed: quotes in pairs");
+    wordsOf(spec.slice(spec.indexOf(":") + 1)) ?? refuse("a quote is not closed; add the closing quote");
   if (first === undefined || first === "") return refuse("the command is empty; allowed: exec:PROGRAM [ARGUMENTS]");
   const program = programNamed(first, cwd) ?? refuse(whyNoProgram(first, cwd));
   if (lacksInterpreter(program))
     refuse(
-      `${first} is a script without #!; allowed: a first line such as #!/usr/bin/env python3, or "exec:python3 ${first}"`,
+      `${first} is a script without #!; use a first line such as #!/usr/bin/env python3, or "exec:python3 ${first}"`,
     );
   const isFile = (word: string): boolean => /[./]/.test(word) && existsSync(resolve(cwd, word));
   const main = resolve(cwd, rest.find(isFile) ?? program);
@@ -56,8 +56,8 @@ const lacksInterpreter = (program: string): boolean => {
 
 const whyNoProgram = (word: string, cwd: string): string => {
   if (!existsSync(resolve(cwd, word)))
-    return `there is no program ${word}; allowed: a path, or a name on the PATH, followed by its arguments`;
+    return `there is no program ${word}; give a path, or a name on the PATH, followed by its arguments`;
   return word.includes("/")
-    ? `${word} is not an executable file; allowed: one after chmod +x, or its interpreter first, as in "exec:python3 ${word}"`
+    ? `${word} is not an executable file; run chmod +x on it, or put its interpreter first, as in "exec:python3 ${word}"`
     : `${word} is not on the PATH; allowed: exec:./${word}, or its interpreter first, as in "exec:python3 ${word}"`;
 };

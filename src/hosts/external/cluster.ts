@@ -164,7 +164,7 @@ export class ExternalCluster implements Cluster, Machines, ExternalClientListene
     const seconds = ((performance.now() - this.#began) / 1000).toFixed(1);
     const reason =
       `stopped after ${seconds} s, because the writes under way could fill more than ${100 * allowedShare} % of its quota; ` +
-      "allowed: a shorter run, fewer clients, smaller values, or a larger quota";
+      "use a shorter run, fewer clients, smaller values, or a larger quota";
     this.#listener.failed(this.#system.name, new UsageError(reason));
   }
 

@@ -97,7 +97,7 @@ const requireOneCluster = (name: string, endpoints: readonly string[], statuses:
       earlier.cluster === cluster
         ? `are the same member of ${name} (${member}), or belong to two clusters with the same settings`
         : `belong to different clusters of ${name} (${earlier.cluster} and ${cluster})`;
-    throw new UsageError(`--endpoints: ${earlier.at} and ${at} ${problem}; allowed: distinct members of one cluster`);
+    throw new UsageError(`--endpoints: ${earlier.at} and ${at} ${problem}; list distinct members of one cluster`);
   }
 };
 
@@ -138,7 +138,7 @@ const askEach = <T>(
       try {
         return await within(callTimeout, () => ask(member));
       } catch (error) {
-        const silent = `no ${system.name} answers there (${reasonOf(error)}); allowed: members of a running cluster`;
+        const silent = `no ${system.name} answers there (${reasonOf(error)}); list the members of a running cluster`;
         throw new UsageError(`${where}: ${error instanceof UsageError ? error.message : silent}`);
       } finally {
         member.close?.();

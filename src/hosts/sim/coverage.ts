@@ -128,7 +128,7 @@ export class Coverage {
   /** This is `Env.probe`. */
   readonly probe = (state: string): void => {
     if (!this.counts.has(state) && (typeof state !== "string" || !/^.+$/.test(state)))
-      throw new TypeError(`probe(${JSON.stringify(state)}): allowed: a line of text that names a state`);
+      throw new TypeError(`probe(${JSON.stringify(state)}): pass a line of text that names a state`);
     this.#count(state);
   };
 

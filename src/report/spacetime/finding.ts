@@ -21,7 +21,7 @@ const checks: Readonly<Record<CheckName, readonly [meaning: string, help?: strin
     "A command is named REPLICA.COUNTER after the replica that created it. The counter jumps when that replica restarts.",
   ],
   leaders: ["one ballot or term had two leaders"],
-  invariants: ["an assertion failed, or the code threw an exception"],
+  invariants: ["an invariant was broken, or the code threw an exception"],
   liveness: [
     "the cluster stopped making progress",
     "Check that lost messages are sent again, and that timers are set again after they fire and after a restart.",

@@ -127,7 +127,7 @@ describe("an external system in a plan", () => {
     [
       "where nobody answers",
       { endpoints: "http://127.0.0.1:1" },
-      /^--endpoints http:\/\/127\.0\.0\.1:1: no etcd answers there \(.+\); allowed: members of a running cluster/,
+      /^--endpoints http:\/\/127\.0\.0\.1:1: no etcd answers there \(.+\); list the members of a running cluster/,
     ],
     [
       "that is not named, but its endpoints are",

@@ -141,7 +141,7 @@ describe("a verdict that is not earned", () => {
 });
 
 it.each([
-  ["list-append", "ax1; ax1", /^history:4: key x gets 1 twice, on lines 1–2 and 3–4; allowed: /],
+  ["list-append", "ax1; ax1", /^history:4: key x gets 1 twice, on lines 1–2 and 3–4; write values /],
   ["rw-register", "wx1 wx1", /gets 1 twice/],
   ["rw-register", "wx", /^history:1: write has value null; allowed: /],
   ["rw-register", "ax1", /allowed with --model rw-register: read, write, cas, swap; or try --model list-append$/],
@@ -151,8 +151,8 @@ it.each([
 });
 
 it.each([
-  ["[[:append :x 2]]", /ok has value .*; allowed: what it invoked/],
-  ["[[:append :x 1]]", /allowed: what it invoked/],
+  ["[[:append :x 2]]", /ok has value .*; it must repeat what it invoked/],
+  ["[[:append :x 1]]", /it must repeat what it invoked/],
   ['[[:append :x 1] [:r :x "1"]]', /reads return strings, and 1 is appended/],
   ["[[:append :x 1] [:r :x]]", /a read returns missing/],
 ])("refuses the completion %s", (value, message) => {

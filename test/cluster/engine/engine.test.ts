@@ -297,7 +297,7 @@ describe("the contract", () => {
   test("a command is not forwarded to oneself, and a message goes to a set of replicas", () => {
     const { effects } = started();
     expect(() => effects.forward(0, noop)).toThrow(
-      new RangeError("forward to 0, which is this replica: allowed: others"),
+      new RangeError("forward to 0, which is this replica; forward only to other replicas"),
     );
     expect(() => effects.broadcast([1, 2] as never, word(1))).toThrow(
       /^no set of replicas: 1,2; replicaSetOf makes one$/,

@@ -30,7 +30,7 @@ test("each request has its own kind: those that arrive together go their ways", 
     "respond 4.-1 ok",
     "read 7 ×2",
   ]);
-  expect(() => puppet.effects.read!(logged!)).toThrow("allowed: one that onRead got");
+  expect(() => puppet.effects.read!(logged!)).toThrow("must be one that onRead received");
 });
 
 test("a write does not pass for a read", () => {

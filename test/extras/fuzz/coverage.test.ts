@@ -56,7 +56,7 @@ describe("a protocol's own states", () => {
 
   test("must be named by a line of text", () => {
     const [finding] = runSeed(subjectOf(probing(7)), 1, quiet).findings;
-    expect(finding!.detail).toContain("probe(7): allowed: a line of text");
+    expect(finding!.detail).toContain("probe(7): pass a line of text");
   });
 
   test("are not reported outside fuzz", () => {

@@ -180,7 +180,7 @@ describe("bad input", () => {
       ["GET", "/v1/kv/k?after=99999", undefined, 400, /not this store's/],
       ["GET", "/v1/watch?after=99999", undefined, 400, /not this store's/],
       ["GET", "/v1/keys?limit=0", undefined, 400, /limit: allowed: 1 or more/],
-      ["POST", "/v1/txn", "{", 400, /allowed: JSON/],
+      ["POST", "/v1/txn", "{", 400, /is not valid JSON/],
       ["POST", "/v1/txn", Uint8Array.of(255), 400, /UTF-8/],
       ["POST", "/v1/txn", "[".repeat(100_000) + "]".repeat(100_000), 400, /allowed: if, do/],
       ["POST", "/v1/txn", { do: [{ op: "get", key: "\ud800" }] }, 400, /key: allowed/],

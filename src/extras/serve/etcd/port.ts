@@ -60,7 +60,7 @@ export class Port {
     for (const { address } of await lookup(host, { all: true }).catch(note))
       await this.#listenAt(address, bound).then((chosen) => (bound = chosen), note);
     if (this.#servers.length === 0)
-      throw new UsageError(`--etcd-listen ${name}:${port}: ${reason}; allowed: a free port of this machine`);
+      throw new UsageError(`--etcd-listen ${name}:${port}: ${reason}; choose a free port of this machine`);
     return `${secure === null ? "http" : "https"}://${name}:${bound}`;
   }
 

@@ -73,9 +73,9 @@ const requireOneOf = (allowed: readonly string[], body: object): void => {
 const requireGroup = (scope: Scope, layout: Layout): void => {
   const { partition = 0, manager } = scope;
   if (layout.manager === null && hasScope(scope))
-    throw new Refusal("bad-request", "this cluster has no partitions; allowed: a step without partition and manager");
+    throw new Refusal("bad-request", "this cluster has no partitions; omit partition and manager from the step");
   if (manager === true && scope.partition !== undefined)
-    throw new Refusal("bad-request", "allowed: partition or manager, not both");
+    throw new Refusal("bad-request", "give either partition or manager, not both");
   if (partition >= layout.ranges)
     throw new Refusal("bad-request", `partition: there is no ${partition}; allowed: 0..${layout.ranges - 1}`);
 };
@@ -117,7 +117,7 @@ export const addAdmin = ({ api }: HttpServer, store: Store, controls: Controls, 
       if (!fault.safeParse(body).success) requireOneOf(controls.allowed, body);
       const written = checked("body", body, fault);
       if (hasScope(written) && (query.manager || query.partition !== undefined))
-        throw new Refusal("bad-request", "the group is named twice; allowed: in the body or in the query");
+        throw new Refusal("bad-request", "the group is named twice; name it either in the body or in the query");
       const step = {
         ...written,
         ...(query.partition !== undefined && { partition: query.partition }),

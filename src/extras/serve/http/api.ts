@@ -157,7 +157,7 @@ const rejectAmbiguous = (c: Context, { method, headers = {} }: AnyRoute): void =
   if (c.req.header("Content-Range") !== undefined)
     throw new Refusal(
       "bad-request",
-      "Content-Range: a part of a value cannot be written; allowed: the whole value, or POST /v1/append/{key}",
+      "Content-Range: a part of a value cannot be written; write the whole value, or POST /v1/append/{key}",
     );
   const condition = ["If-Match", "If-None-Match"].find(
     (name) => !(name in headers) && c.req.header(name) !== undefined,
@@ -169,7 +169,7 @@ const rejectAmbiguous = (c: Context, { method, headers = {} }: AnyRoute): void =
 export const ambiguousPath = (): Refusal =>
   new Refusal(
     "bad-request",
-    "URL: the path has a backslash, or a segment . or ..; allowed: %5C and %2F for the \\ and / of a key, or a route that takes keys in JSON",
+    "URL: the path has a backslash, or a segment . or ..; use %5C and %2F for the \\ and / of a key, or a route that takes keys in JSON",
   );
 
 const patternOf = (path: string): string => path.replace(parameter, ":name{[^]+}");
@@ -185,7 +185,7 @@ const queryOf = (c: Context): object =>
   );
 
 const bodyOf = <B>(bytes: Uint8Array, shape: z.ZodType<B>): B => {
-  if (!isUtf8(bytes)) throw new Refusal("bad-request", "body: is not UTF-8; allowed: JSON in UTF-8");
+  if (!isUtf8(bytes)) throw new Refusal("bad-request", "body: is not UTF-8; send JSON in UTF-8");
   const text = new TextDecoder().decode(bytes);
   const body = checked("body", jsonOf(text), shape);
   refuseRounded(text);
@@ -196,7 +196,7 @@ const jsonOf = (text: string): unknown => {
   try {
     return JSON.parse(text);
   } catch (error) {
-    throw new Refusal("bad-request", `body: allowed: JSON: ${excerpt((error as Error).message, 200)}`);
+    throw new Refusal("bad-request", `body: is not valid JSON: ${excerpt((error as Error).message, 200)}`);
   }
 };
 
@@ -213,7 +213,7 @@ const refuseRounded = (json: string): void => {
     if (!Number.isNaN(number) && isRounded(token, number))
       throw new Refusal(
         "bad-request",
-        `body: the number ${excerpt(token)} would become ${number}; allowed: fewer digits, or a text in quotes`,
+        `body: the number ${excerpt(token)} would become ${number}; use fewer digits, or a string`,
       );
   }
 };

@@ -36,7 +36,7 @@ export const addMachine = ({ api, bodyBudget }: HttpServer, gateway: Gateway, ma
       if (c.req.header("Idempotency-Key") !== undefined)
         throw new Refusal(
           "bad-request",
-          "Idempotency-Key: only the machine can recognize a repeated command; allowed: an id in the command",
+          "Idempotency-Key: only the machine can recognize a repeated command; put an id in the command",
         );
       const reply = await gateway.callMachine(submitted(body), query.replica);
       const [, outcome] = replyIn(textOf(reply))!;

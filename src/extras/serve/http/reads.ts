@@ -107,7 +107,7 @@ export const addReads = ({ api, bodyBudget }: HttpServer, store: Store): void =>
     async (c, { query }) => {
       const { key, prefix, from, to } = query;
       if (key !== undefined && (prefix ?? from ?? to) !== undefined)
-        throw new Refusal("bad-request", "query: allowed: key, or prefix, from and to; not both");
+        throw new Refusal("bad-request", "query: give either key, or prefix, from and to; not both");
       const asked: KeyQuery = key === undefined ? rangeOf(query, true) : { type: "get", keys: [key].flat().map(keyOf) };
       const found = await read(c, asked, query);
       if (key !== undefined && found.next !== null) {

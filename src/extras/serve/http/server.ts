@@ -122,7 +122,7 @@ export class HttpServer {
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
       const why = code === "EADDRINUSE" ? "another program listens there" : `cannot listen there (${code})`;
-      throw new UsageError(`--listen ${shown}:${port}: ${why}; allowed: a free port of this machine, or 0 for any`);
+      throw new UsageError(`--listen ${shown}:${port}: ${why}; choose a free port of this machine, or 0 for any`);
     }
     return `${secure === null ? "http" : "https"}://${shown}:${(this.#server.address() as AddressInfo).port}/`;
   }
@@ -211,7 +211,7 @@ const refuseUrl = (error: unknown): Response => {
   const reason = (error as Error).message;
   const refusal = /request path/.test(reason)
     ? ambiguousPath()
-    : new Refusal("bad-request", `${reason}; allowed: a path that begins with /, and a Host header with HOST:PORT`);
+    : new Refusal("bad-request", `${reason}; send a path that begins with /, and a Host header with HOST:PORT`);
   return Response.json(refusal.body, { status: statuses[refusal.reason] });
 };
 

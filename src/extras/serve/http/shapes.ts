@@ -50,7 +50,7 @@ export type Value = z.infer<typeof value>;
 export const bytesOf = (given: Value): Uint8Array => {
   if (typeof given !== "string") return Buffer.from(given.base64, "base64");
   if (given.isWellFormed()) return Buffer.from(given);
-  throw new Refusal("bad-request", 'value: has half a surrogate pair; allowed: whole text, or { "base64": … }');
+  throw new Refusal("bad-request", 'value: has half a surrogate pair; send valid Unicode, or { "base64": … }');
 };
 
 export const valueOf = (bytes: Uint8Array | null): Value | null => {

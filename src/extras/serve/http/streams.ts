@@ -127,7 +127,7 @@ export const addStreams = ({ api, guard, bodyBudget }: HttpServer, store: Store,
     },
     (c, { query: { key, prefix, after } }) => {
       if (key !== undefined && prefix !== undefined)
-        throw new Refusal("bad-request", "query: allowed: key or prefix, not both");
+        throw new Refusal("bad-request", "query: give either key or prefix, not both");
       const wanted = (change: Change): boolean =>
         change.type !== "message" && (key === undefined ? change.key.startsWith(prefix ?? "") : change.key === key);
       const ranges = key === undefined ? store.rangesOf(prefix ?? "") : [store.rangeOf(key)];

@@ -66,9 +66,7 @@ const clientUrlOf = (typed: string): string => {
     !isWildcard(typed)
   )
     return typed.replace(/\/$/, "");
-  throw new UsageError(
-    `--etcd-advertise ${typed}: clients cannot dial that; allowed: one URL such as https://db1:2379`,
-  );
+  throw new UsageError(`--etcd-advertise ${typed}: clients cannot dial that; give one URL such as https://db1:2379`);
 };
 
 const certificatesIn = (file: string): string => {
@@ -76,9 +74,7 @@ const certificatesIn = (file: string): string => {
   try {
     void new X509Certificate(text);
   } catch {
-    throw new UsageError(
-      `--etcd-client-ca ${file}: has no certificate; allowed: the certificates of authorities, in PEM`,
-    );
+    throw new UsageError(`--etcd-client-ca ${file}: has no certificate; pass CA certificates in PEM`);
   }
   return text;
 };

@@ -34,7 +34,7 @@ export const listeningOf = (flags: ListenFlags, port: number): Listening => {
   const { listen = String(port), "tls-cert": cert, "tls-key": key, tokens } = flags;
   const address = listenAddressOf("--listen", listen);
   if ((cert === undefined) !== (key === undefined))
-    throw new UsageError("--tls-cert and --tls-key: allowed: both or neither");
+    throw new UsageError("--tls-cert and --tls-key: give both or neither");
   if (!isLoopback(address.host) && (cert === undefined || tokens === undefined)) {
     throw new UsageError(
       `--listen ${listen}: other machines could reach that; allowed with --tls-cert, --tls-key and --tokens, or on 127.0.0.1`,
@@ -80,7 +80,7 @@ const secureOf = (certFile: string, keyFile: string): Listening["secure"] => {
     createSecureContext(secure);
   } catch (error) {
     throw new UsageError(
-      `--tls-cert ${certFile}, --tls-key ${keyFile}: ${(error as Error).message}; allowed: a certificate and its key in PEM, without a password`,
+      `--tls-cert ${certFile}, --tls-key ${keyFile}: ${(error as Error).message}; pass a certificate and its key in PEM, without a password`,
     );
   }
   return secure;
@@ -105,12 +105,12 @@ const tokensOf = (file: string): Map<string, Role> => {
       tokens.has(token)
     ) {
       throw new UsageError(
-        `${file}:${at + 1}: allowed: a new token of ${shortestToken} or more ASCII characters, and perhaps a role: ${roles.join(", ")}`,
+        `${file}:${at + 1}: each line must have a distinct token of ${shortestToken} or more ASCII characters, and perhaps a role: ${roles.join(", ")}`,
       );
     }
     tokens.set(token, role);
   }
   if (tokens.size === 0)
-    throw new UsageError(`${file}: has no token; allowed: one a line, as openssl rand -hex 16 makes`);
+    throw new UsageError(`${file}: has no token; write one per line, for example with openssl rand -hex 16`);
   return tokens;
 };

@@ -144,7 +144,9 @@ const fitFor = async (
   flags: ServeFlags,
 ): Promise<ReadKind> => {
   if (orders === false)
-    throw new UsageError(`${name}: orders no commands, and revisions need an order; allowed: a protocol that does`);
+    throw new UsageError(
+      `${name}: does not order commands, which the service needs for its revisions; choose a protocol that does`,
+    );
   if (flags["read-by"]?.toLowerCase() === "local")
     throw new UsageError(
       "--read-by local: a request asks for that with consistency=sequential; allowed: log, index, lease, quorum",
@@ -170,7 +172,7 @@ const refuseOtherMachine = async (
     ));
   if (was !== name)
     throw new UsageError(
-      `--machine: the data in ${data} were written ${was ? `by ${was}, not ${name}` : "without one"}; allowed: another --data`,
+      `--machine: the data in ${data} were written ${was ? `by ${was}, not ${name}` : "without one"}; use another --data`,
     );
 };
 
@@ -192,9 +194,7 @@ const ownCluster = async (flags: ServeFlags, cwd: string): Promise<Pick<ServiceP
     );
   }
   if (earlier !== null && !earlier.name.startsWith(namePrefix))
-    throw new UsageError(
-      `--data ${data}: ${file} is not that of a service; allowed: another folder, or --cluster ${file}`,
-    );
+    throw new UsageError(`--data ${data}: ${file} is not that of a service; use another folder, or --cluster ${file}`);
   const url = typedUrl ?? resolvePlugin("protocol", earlier!.protocol, folder);
   const protocol = await loadProtocol(url);
   const machineUrl =
@@ -354,7 +354,7 @@ const refuseOther = (data: string, before: Values, now: Values): void => {
   const had =
     before[differs] === "" || before[differs] === false ? `no --${differs}` : `--${differs} ${before[differs]}`;
   throw new UsageError(
-    `--${differs}${now[differs] === true ? "" : ` ${now[differs]}`}: the data in ${data} were written with ${had}; allowed: that, or another --data`,
+    `--${differs}${now[differs] === true ? "" : ` ${now[differs]}`}: the data in ${data} were written with ${had}; keep that setting, or use another --data`,
   );
 };
 
@@ -363,12 +363,12 @@ const writing = (data: string, what: "made" | "written", write: () => void): voi
     write();
   } catch (error) {
     throw new UsageError(
-      `--data ${data}: cannot be ${what} (${(error as NodeJS.ErrnoException).code}); allowed: a folder that can be written`,
+      `--data ${data}: cannot be ${what} (${(error as NodeJS.ErrnoException).code}); choose a folder that can be written`,
     );
   }
 };
 
 const takeFolder = async (data: string, folder: string): Promise<void> => {
   writing(data, "made", () => mkdirSync(folder, { recursive: true }));
-  await lockFolder(folder, `--data ${data}: another service runs there; allowed: a folder for each`);
+  await lockFolder(folder, `--data ${data}: another service runs there; give each its own folder`);
 };

@@ -62,11 +62,11 @@ export const planCalibration = async (
   const { workload, protocols, harness, repeats, replicaCpu } = plain[0]!.plan;
   if (process.threadCpuUsage === undefined)
     throw new UsageError(
-      `calibrate needs the CPU time of threads, which Node ${process.version} does not report; allowed: 22.19 or newer`,
+      `calibrate needs the CPU time of threads, which Node ${process.version} does not report; use Node 22.19 or newer`,
     );
   if (protocols.some(({ external }) => external !== null))
     throw new UsageError(
-      "--protocol: the work of an external system cannot be counted; allowed: protocols of paxbench",
+      "--protocol: the work of an external system cannot be counted; choose a built-in protocol or a plug-in",
     );
   const hasOwnCores = replicaCpu !== undefined;
   const isOpen = (setting: string): boolean => {

@@ -39,7 +39,7 @@ export const writeCosts = (path: string, { file, errors }: Calibrated, { ratios,
     writeFileSync(path, document.toString({ lineWidth: 0 }), { flag: "wx" });
   } catch (error) {
     throw new UsageError(
-      `--out ${path}: cannot be written (${(error as NodeJS.ErrnoException).code ?? String(error)}); allowed: a new file`,
+      `--out ${path}: cannot be written (${(error as NodeJS.ErrnoException).code ?? String(error)}); name a new file`,
     );
   }
 };

@@ -136,7 +136,7 @@ export class Directory {
       const address = entries.address(node);
       if (!(await this.answers(node, address, Buffer.from(entries.registration(node)!.fingerprint, "hex")))) continue;
       throw new UsageError(
-        `--discovery: cluster ${this.config.name} runs at ${address!.host}:${address!.port} with another protocol, option, size or version; allowed: the same settings, or another name`,
+        `--discovery: cluster ${this.config.name} runs at ${address!.host}:${address!.port} with another protocol, option, size or version; use the same settings, or another name`,
       );
     }
     return others[0];

@@ -117,7 +117,7 @@ export class Registrant {
     const isElsewhere = !isSame(holder, this.config.replicas[self]!);
     if (isElsewhere && (await directory.answers(self, holder)))
       throw new UsageError(
-        `--discovery: ${directory.layout.nameOf(self)} of cluster ${this.config.name} already runs at ${holder!.host}:${holder!.port}; allowed: one process for each id`,
+        `--discovery: ${directory.layout.nameOf(self)} of cluster ${this.config.name} already runs at ${holder!.host}:${holder!.port}; run only one process for each id`,
       );
     if (isElsewhere && entries.registration(self) !== undefined) return this.#waitFor(this.#taken);
     return this.#publish(["replicas/", entries.revision]);

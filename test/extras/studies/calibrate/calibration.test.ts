@@ -195,7 +195,7 @@ test("nothing that is there already is written over", async () => {
   const calibrated = calibrate(await measured(), crypto, "lab", "measured in a test");
   expect(() =>
     writeCosts(path, calibrated, { command: "", environment: run(0).environment, replicaCpu: null, ratios: [] }),
-  ).toThrow(/^--out .*precious\.yaml: cannot be written \(EEXIST\); allowed: a new file$/);
+  ).toThrow(/^--out .*precious\.yaml: cannot be written \(EEXIST\); name a new file$/);
   expect([existsSync(path), readFileSync(path, "utf8")]).toEqual([true, "mine"]);
 });
 
