@@ -134,7 +134,7 @@ test.each<[Records, RegExp]>([
 test.each([
   ["value", /^--fields value: allowed: OURS=THEIRS/],
   ["Val=value", /^--fields val=value: allowed as our name: a field/],
-  ["key=a,value=a", /one meaning per field$/],
+  ["key=a,value=a", /give each field one meaning$/],
 ])("--fields %s is refused", (fields, message) => expect(() => read([], fields)).toThrow(message));
 
 test.each<[string, Records, string]>([

@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { findingMeaning } from "../../src/report/spacetime/finding.ts";
 import { runCommand } from "../support/terminal.ts";
 import { hearsay } from "../support/hearsay.ts";
 import { expectMessage, expectRefusal } from "../support/refusal.ts";
@@ -106,7 +107,6 @@ describe("paxbench fuzz", () => {
       join(folder, "moody.mjs"),
       `
 import sound from "${new URL("../../protocols/multipaxos/index.ts", import.meta.url).href}";
-import { findingMeaning } from "../../src/report/spacetime/finding.ts";
 let lives = 0;
 const create = (...given) => {
   if (++lives > 60) throw new Error("tired");

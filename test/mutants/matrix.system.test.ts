@@ -2,6 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { checkTitle } from "../../src/report/verdict.ts";
 import type { FuzzResult } from "../../src/cli/fuzz/result.ts";
 import type { ResultFile } from "../../src/bench/result/result.ts";
 import { until } from "../support/cluster.ts";
@@ -53,7 +54,7 @@ const runsOf = ({ run: flags, except = {} }: Row, host: Host): string[] => {
 
 const expectCheckFinds = async (paxbench: Terminal, { check, detail = /./, except = {} }: Row): Promise<void> => {
   const { code, stdout } = await paxbench("check results/latest");
-  expect(stdout).toMatch(new RegExp(`the run failed these checks: .*${check}`));
+  expect(stdout).toMatch(new RegExp(`the run failed these checks: .*${checkTitle(check)}`));
   expect(code).toBe(1);
   if (!("check" in except)) expect(stdout).toMatch(detail);
 };

@@ -230,7 +230,7 @@ test("YCSB's names of operations are read in tables and in lists", () => {
     opened(jsonLines(names.map((f) => ({ f, key: "k", value: 7 })))),
   ])
     expect(replayed(trace, 6)).toEqual(["put k 7", "put k 7", "get k", "swap k 7", "delete k", "scan k 7"]);
-  expect(() => opened("op,key\nSCAN,k\n")).toThrow("line 2: scan has value missing; allowed: a whole number");
+  expect(() => opened("op,key\nSCAN,k\n")).toThrow("line 2: scan has value missing; allowed: how many keys");
 });
 
 test("rows with an unknown operation are not taken for a title", () => {

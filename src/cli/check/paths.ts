@@ -59,7 +59,8 @@ export const checkPaths = async (
     const result = { ...(await check({ ...flags, files: [file], guarantee, origin: "run" })), failedInRun: failed };
     // Some checks look inside the replicas, so a history cannot acquit its run.
     if (failed.length > 0) {
-      command.log(`\nthe run failed these checks: ${failed.join(", ")}`);
+      const { findingTitle } = await import("../../report/spacetime/finding.ts");
+      command.log(`\nthe run failed these checks: ${failed.map(findingTitle).join(", ")}`);
       process.exitCode = checkFailed;
     }
     if (runs.length === 1) return result;
