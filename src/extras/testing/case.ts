@@ -81,7 +81,7 @@ export function* checkedRun(
   for (const { check, detail } of violations) yield `${findingTitle(check)}: ${detail}`;
   if (history !== null) {
     const { findings } = historyFindings(tested, history, undefined, { seed: 1, readBy: run.readBy });
-    for (const { kind, detail } of findings) yield `${kind}: ${detail}`;
+    for (const { kind, detail } of findings) yield `${findingTitle(kind)}: ${detail}`;
   }
   const open = failed + unknown;
   if (open > 0) {

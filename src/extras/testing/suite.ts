@@ -279,8 +279,8 @@ const progressCases = (subject: Subject, sizes: readonly number[], onRemark: OnR
     name,
     failures: function* () {
       const { findings, remarks = [] } = runCase(subject, run);
-      for (const { kind, detail } of remarks.slice(0, shown)) onRemark(`${kind}: ${detail}`);
-      for (const { kind, detail } of findings) yield `${kind}: ${detail}`;
+      for (const { kind, detail } of remarks.slice(0, shown)) onRemark(`${findingTitle(kind)}: ${detail}`);
+      for (const { kind, detail } of findings) yield `${findingTitle(kind)}: ${detail}`;
     },
   }));
 

@@ -42,6 +42,6 @@ export const findingTitle = (kind: string): string => (isCheck(kind) ? checkTitl
 
 /** A file of a later version may have a kind that is unknown here. */
 export const findingMeaning = (kind: string): string =>
-  isCheck(kind) ? `${checks[kind][0]} (check "${checkTitle(kind)}")` : (others[kind] ?? kind);
+  isCheck(kind) ? `${checks[kind][0]} (failed check: "${checkTitle(kind)}")` : (others[kind] ?? kind);
 
 export const findingHelp = (kind: string): string | undefined => (isCheck(kind) ? checks[kind][1] : undefined);

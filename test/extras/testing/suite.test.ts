@@ -60,7 +60,7 @@ describe("a suite", () => {
     const name = "a leader that dies and comes back from its journal";
     expect(await resultOf(cases, name)).toMatch(
       new RegExp(
-        `^${name}\n  [a-z]+: .*(\n  .*)*\n  replay: paxbench test -p file:.*sequencer\\.mjs --only '${name}'$`,
+        `^${name}\n  same order: .*(\n  .*)*\n  replay: paxbench test -p file:.*sequencer\\.mjs --only '${name}'$`,
       ),
     );
   });
@@ -83,7 +83,7 @@ describe("a suite", () => {
   it("makes a failure under random faults small", simulation, async () => {
     const cases = await suiteOf(sequencer(), { seeds: 20 });
     expect(await resultOf(cases, "random faults, seeds 1 to 20")).toMatch(
-      /^ {2}seed \d+, \w+: (.|\n)*\n {2}replay: paxbench fuzz -p file:\S+ --seed \d+ --seeds 1 .*--faults [\d,]+ --read-by log$/m,
+      /^ {2}seed \d+, [a-z ]+: (.|\n)*\n {2}replay: paxbench fuzz -p file:\S+ --seed \d+ --seeds 1 .*--faults [\d,]+ --read-by log$/m,
     );
   });
 
@@ -129,7 +129,7 @@ describe("a suite", () => {
       "a replica that stays behind, and asks what it says of itself",
       "three replicas",
       deaf,
-      /^ {2}[a-z ]+: replica 2 ended with 0 keys, 0{16} \(place 2\), replica 0 with .* \(place 0\)$/m,
+      /^ {2}same final state: replica 2 ended with 0 keys, 0{16} \(place 2\), replica 0 with .* \(place 0\)$/m,
     ],
     [
       "a leader that changes though nothing is wrong",
@@ -162,7 +162,7 @@ describe("a suite", () => {
     const more = "validate(replicas) { if (replicas < 4) throw new UsageError('too few'); },";
     const cases = await suiteOf(sequencer({ more }));
     expect(await resultOf(cases, "another first leader")).toBe("passed");
-    expect(await resultOf(cases, "the whole cluster down and up again")).toMatch(/ledger: /);
+    expect(await resultOf(cases, "the whole cluster down and up again")).toMatch(/same order: /);
   });
 
   it.each([

@@ -154,7 +154,7 @@ describe("a space-time diagram", () => {
       caption,
     );
     expect(text).toContain("Shown: ");
-    expect(text).toContain("invariants: too long");
+    expect(text).toContain("assertions: too long");
     expect(count(text, /class="note"/g)).toBeLessThan(700);
   });
 });
