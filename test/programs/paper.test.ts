@@ -44,14 +44,17 @@ sampled(test, [
 test("so does that of a ramp with a label and results of both releases", { ...wide, timeout: 300_000 }, async () => {
   const folder = folderWith({});
   const paxbench = async (...words) => {
-    const { code, stderr } = await runCommand(words, folder);
+    const { code, stdout, stderr } = await runCommand(words, folder);
     expect([code, stderr.replace(/.* is incomplete.*\n/, "")]).toEqual([0, ""]);
+    return stdout;
   };
   const stored = ["0.2.0/sweep", "0.3.0/run"];
   for (const name of stored)
     cpSync(fileURLToPath(new URL(`../released/${name}`, import.meta.url)), join(folder, name), { recursive: true });
   const ramp = "saturate -p raft --transport sim --topology lan --costs even-serial --duration 200ms --warmup 100ms";
   await paxbench(...ramp.split(" "), "--no-report", "--out", "ramp");
-  await paxbench("report", "ramp", ...stored, "--paper", "--label", "raft=R&D 100%", "--out", "report");
+  const printed = await paxbench("report", "ramp", ...stored, "--paper", "--label", "raft=R&D 100%", "--out", "report");
+  const [first] = /[\w-]+\.pdf/.exec(readFileSync(join(folder, "report/paper/sample.tex"), "utf8"));
+  expect(printed).toContain(`answers the question: report/paper/${first}`);
   expect(compiled(join(folder, "report"))).toContain("R&D 100%");
 });

@@ -20,8 +20,8 @@ test("tables and the timeline name the new leader", () => {
   const [{ conditions }] = sectionsOf(source);
   expect(conditions).toContain("first leader at Virginia");
   const figures = JSON.stringify(figuresOf(source));
-  expect(figures).toContain('"leader Ireland (2)"');
-  expect(figures).toContain('"transfer to 2"');
+  expect(figures).toContain("new leader: Ireland.");
+  expect(figures).toContain("request: transfer to Ireland.");
   expect(figures).not.toContain("healed");
   expect(summary([changed])).toMatch(/transfer to 2 +1 s +1 s +5 ms[^]*Ireland \(2\) +2 s +5 s +30\n/);
   expect(summary([changed])).not.toContain("first reply after");

@@ -81,10 +81,11 @@ function rowsOf({ heading, measure, entries }: Panel) {
   });
 }
 
-const bar = { type: "bar", height: { band: 0.68 } };
+/** Returns the bar of a row that is `step` px high. */
+const barIn = (step: number) => ({ type: "bar", height: Math.min(36, 0.68 * step) });
 
 /** The circles lie on the lower edge of a bar, so that its value can stand at its end. */
-const overlays = (width: number, { paper }: Medium) => [
+const overlays = (width: number, bar: ReturnType<typeof barIn>) => [
   {
     transform: [{ filter: "datum.isStopped" }],
     mark: { ...bar, color: alarm, opacity: 0.14 },
@@ -92,7 +93,7 @@ const overlays = (width: number, { paper }: Medium) => [
   },
   {
     transform: [{ flatten: ["repeats"], as: ["repeat"] }],
-    mark: { type: "point", fill: "white", stroke: ink, strokeWidth: 0.8, size: 14, yOffset: paper ? 7 : 11 },
+    mark: { type: "point", fill: "white", stroke: ink, strokeWidth: 0.8, size: 14, yOffset: bar.height / 2 + 1 },
     encoding: { x: { field: "repeat", type: "quantitative" } },
   },
   {
@@ -115,7 +116,8 @@ function drawn(title: string, panels: Panel[], across: number, setting: Setting,
   const rows = all.flatMap((panel) => panel.rows);
   if (rows.length === 0) return null;
   const labels = distinct(rows.map(({ label }) => label));
-  const { y, height } = nameRows(labels, medium);
+  const { y, height } = nameRows(labels, medium, Math.ceil(all.length / columns));
+  const bar = barIn(height.step);
   const width = columns === 1 ? medium.width - (medium.paper ? 60 : 150) : hasAxis ? 150 : 85;
   const { shown, parts } = partOf(all, labels.length * height.step + 35, medium);
   const color = { ...seriesColour(setting.series), legend: null };
@@ -143,7 +145,7 @@ function drawn(title: string, panels: Panel[], across: number, setting: Setting,
           mark: { ...bar, opacity: { expr: "datum.limited ? 0.45 : 1" }, ...tip },
           encoding: { x: hasAxis && !isRepeatedBelow ? x : { ...x, axis: null }, color },
         },
-        ...overlays(width, medium),
+        ...overlays(width, bar),
       ],
     };
   });

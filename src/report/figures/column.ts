@@ -1,9 +1,9 @@
-/** Fits a figure into the column of a paper, with its axes and legend. */
+/** Fits a figure with its axes and legend into a column of a paper or of the page. */
 import type { TopLevelSpec } from "vega-lite";
-import { toSvg } from "./draw.ts";
+import { type Drawn, toSvg, toSvgs } from "./draw.ts";
 import type { ReportFigure } from "./figures.ts";
 import { printable } from "./font.ts";
-import { columnWidth } from "./medium.ts";
+import { columnWidth, screen } from "./medium.ts";
 import type { PaperMeta } from "./theme.ts";
 
 /** The width in px that a plot usually has beside its axis, and the least that it may have. */
@@ -36,16 +36,52 @@ export async function inColumn(
 
 /** Draws one part. Axes and labels take a width that is known only afterwards, so the plot is adjusted. */
 async function fitted(figure: ReportFigure, height: number, part: number): Promise<ColumnFigure> {
-  let width = usualWidth;
+  let [width, stretch] = [usualWidth, 0];
   for (let attempt = 1; ; attempt++) {
-    const { usermeta, ...spec } = figure.drawFor({ paper: true, width, height, part }, printable);
+    const { usermeta, ...spec } = figure.drawFor({ paper: true, width, height, part, stretch }, printable);
     const svg = await toSvg(JSON.parse(printable(JSON.stringify(spec))) as TopLevelSpec);
+    const meta = usermeta as unknown as PaperMeta;
     const spare = columnWidth - 2 * margin - sizeOf(svg).width;
-    const isGood = spare >= 0 && (spare <= 12 || attempt > 1);
-    if (isGood || attempt === attempts) return { ...(usermeta as unknown as PaperMeta), svg };
+    // A figure that has to be divided has no room to grow.
+    const lacking = meta.parts === 1 && height === heights[0] ? heightForLegend(svg) - sizeOf(svg).height : 0;
+    stretch += Math.max(0, lacking);
+    const isGood = lacking <= 0 && spare >= 0 && (spare <= 12 || attempt > 1);
+    if (isGood || attempt === attempts) return { ...meta, svg };
     // If the first correction was not enough, the widest part shrinks more slowly than the plot.
     width = Math.max(narrowest, width + spare * attempt ** 2);
   }
+}
+
+/** Returns the height in px of which the legend takes a fifth, but no more than suits a column. */
+function heightForLegend(svg: string): number {
+  const legend = /role-legend".*? d="M0,0h[\d.]+v([\d.]+)/.exec(svg)?.[1] ?? 0;
+  return Math.min(5 * Number(legend), 1.25 * columnWidth);
+}
+
+/** The height in px of a figure with its axes and legend, unless it or its neighbour has too many panels for that. */
+const usualHeight = 340;
+
+type RowFigure = Drawn & { readonly spec: TopLevelSpec };
+
+/** Draws neighbours on the page with one height. That of axes and legends is known only afterwards, so each is measured first. */
+export async function inRow(figures: readonly ReportFigure[]): Promise<RowFigure[]> {
+  const least: number[] = [];
+  for (const { spec } of figures) least.push(sizeOf((await toSvgs(spec)).bare).height - screen.stretch);
+  const height = Math.max(usualHeight, ...least);
+  const drawn = [];
+  for (const [index, figure] of figures.entries()) {
+    const stretch = height - least[index]!;
+    const first = await onScreen(figure, stretch);
+    // The title of an axis may have reached beyond the plot that was measured.
+    const lacking = height - sizeOf(first.bare).height;
+    drawn.push(Math.abs(lacking) <= 1 ? first : await onScreen(figure, stretch + lacking));
+  }
+  return drawn;
+}
+
+async function onScreen(figure: ReportFigure, stretch: number): Promise<RowFigure> {
+  const spec = figure.drawFor({ ...screen, stretch });
+  return { spec, ...(await toSvgs(spec)) };
 }
 
 export function sizeOf(svg: string): { readonly width: number; readonly height: number } {

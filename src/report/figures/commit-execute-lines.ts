@@ -5,13 +5,13 @@ import { showing } from "../series/excerpt.ts";
 import type { Series, Setting } from "../series/setting.ts";
 import { panelsOf, seriesOf, type SweepPoint, sweepPoints, titleOf, valuesOf } from "../series/sweep-points.ts";
 import { legendOf } from "./labels.ts";
-import { limitedLayer, lineLayer, markLayer, nested } from "./lines.ts";
+import { limitedLayer, lineLayer, markLayer } from "./lines.ts";
 import type { Medium } from "./medium.ts";
-import { panels } from "./panels.ts";
+import { layoutOf, panels } from "./panels.ts";
 import { anyLatency, axisTitle, twoKinds, frame, pooled } from "./theme.ts";
 import { withGaps } from "../series/plotted.ts";
 import { latencyOf } from "../../bench/result/metric.ts";
-import { axisOver, fractionOf, numericAxis, rangeOf } from "./value-axis.ts";
+import { axisOver, numericAxis, rangeOf } from "./value-axis.ts";
 
 const kinds = ["commit", "execute"] as const;
 export const quantiles = [
@@ -39,19 +39,12 @@ export function commitExecuteLines(key: string, setting: Setting, medium: Medium
     series.map(({ label, style }) => ({ label, symbol: style.shape })),
     medium,
   );
-  const [width, height] = [medium.width, medium.paper ? 115 : 170];
   const range = rangeOf(points.map((point) => point.median));
-  const rows = nested(points, ({ quantile, kind, series: label, x, median }) => ({
-    panel: `${quantile} ${kind}`,
-    line: label,
-    x: (width * xs.indexOf(x as number)) / xs.length,
-    y: height * fractionOf(range, median),
-  }));
   const names = quantiles.map(({ name }) => name);
   const axis = axisOver("median", axisTitle(anyLatency, setting), range);
   const tip = hover(sweptPosition(key, setting), `datum.kind + ' ' + ${spreadText("median", "low", "high", "ms")}`);
-  const grid = { field: "quantile", names, columns: 1, width, height, y: axis };
-  const { body } = panels(rows, grid, medium, (y) => ({
+  const grid = { field: "quantile", names, ...layoutOf(names.length, medium), y: axis };
+  const { body } = panels(points, grid, medium, (y) => ({
     encoding: { x: numericAxis(key, xs, setting.runs), y },
     layer: [
       lineLayer(series, legend, twoKinds("kind", "execute", "commit", medium)),

@@ -5,8 +5,8 @@ import { advance } from "./font.ts";
 import type { hover } from "./hover.ts";
 import { type LegendEntry, legendOf, lookUp, wrap } from "./labels.ts";
 import { limitedLayer } from "./lines.ts";
-import { type Medium, smallestText } from "./medium.ts";
-import { panels } from "./panels.ts";
+import { type Medium, smallestText, stretched } from "./medium.ts";
+import { panels, widthAmong } from "./panels.ts";
 import { ink, seriesStyle } from "./theme.ts";
 import type { axisOver } from "./value-axis.ts";
 
@@ -55,15 +55,17 @@ export function groupedBars(bars: readonly Bar[], chart: BarChart, medium: Mediu
   const panelNames = distinct(bars.map(({ panel }) => panel));
   // The rows must not depend on the exact width in a paper, which is adjusted for each part of a figure.
   const room = medium.paper ? 280 : medium.width;
-  const fitting = Math.max(1, Math.floor(room / Math.max(20, (series.length * thinnest) / (1 - padding))));
+  const narrowestGroup = Math.max(20, (series.length * thinnest) / (1 - padding));
+  const fitting = Math.max(1, Math.floor(room / narrowestGroup));
   const perRow = Math.ceil(groups.length / Math.ceil(groups.length / fitting));
   // Spaces distinguish the rows of one panel.
   const rows = bars.map((bar) => ({ ...bar, panel: bar.panel + " ".repeat(groups.indexOf(bar.x) / perRow) }));
   const names = distinct(rows.map(({ panel }) => panel)).sort(
     (a, b) => panelNames.indexOf(a.trimEnd()) - panelNames.indexOf(b.trimEnd()) || a.length - b.length,
   );
-  const { width } = medium;
-  const height = (names.length === 1 ? 150 : 100) * (medium.paper ? 1 : 1.5);
+  const columns = !medium.paper && names.length > 1 && groups.length * narrowestGroup <= widthAmong(2, medium) ? 2 : 1;
+  const width = widthAmong(columns, medium);
+  const height = stretched(names.length === 1 ? 150 : 100, Math.ceil(names.length / columns), medium);
   const band = width / perRow;
   const bar = Math.min(thickest, (band * (1 - padding)) / series.length);
   const words = labels.flatMap((label) => label.split(" "));
@@ -101,7 +103,7 @@ export function groupedBars(bars: readonly Bar[], chart: BarChart, medium: Mediu
   const lowest = (1.5 * chart.y.axis.values!.at(-1)!) / height;
   const whiskered = [{ filter: "datum.high > datum.low" }];
   const size = Math.min(56, Math.max(24, bar ** 2 * 0.8));
-  const grid = { field: "panel", names, columns: 1, width, height };
+  const grid = { field: "panel", names, columns, width, height };
   const ownAxis = 14 + below + (title === null ? 0 : 20);
   return panels(rows, { ...grid, series, y: chart.y, ownAxis }, medium, (y) => ({
     encoding: { x },

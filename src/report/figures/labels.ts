@@ -5,7 +5,7 @@ import { panelName } from "../series/sweep-points.ts";
 import type { SeriesStyle } from "../series/style.ts";
 import { brokenUp } from "../text.ts";
 import { advance } from "./font.ts";
-import { columnWidth, type Medium, smallestText } from "./medium.ts";
+import { columnWidth, type Medium, smallestText, stretched } from "./medium.ts";
 import { alarm, ink } from "./theme.ts";
 
 /** Bold text, and text on screen, is at most this much wider than `wrap` measures it. */
@@ -13,9 +13,15 @@ export const boldRatio = 1.15;
 
 const widthOf = (text: string): number => advance(text, smallestText);
 
-/** Breaks a text into lines of at most `width` px. */
-export const wrap = (text: string, width: number): string[] =>
-  brokenUp(text.split(" "), (line) => widthOf(line) <= width);
+/** A word that is wider than this, in px, would push the plot out of a paper's column. */
+const widestWord = 150;
+
+/** Breaks a text into lines of at most `width` px. A wider word stays whole, unless it exceeds `widestWord`. */
+export function wrap(text: string, width: number): string[] {
+  const words = text.split(" ");
+  const whole = words.filter((word) => widthOf(word) <= widestWord);
+  return brokenUp(words, (line) => widthOf(line) <= width || whole.some((word) => word.startsWith(line)));
+}
 
 /** Rewords the name of a panel of these series for readers, from "valueBytes 4096" to "4 KiB values". */
 export function spoken(panel: string, series: readonly Series[]): string {
@@ -31,8 +37,9 @@ export function lookUp(values: readonly unknown[], results: readonly unknown[]):
   return `${JSON.stringify(results)}[indexof(${JSON.stringify(values)}, datum.value)]`;
 }
 
-/** Returns the vertical axis and the height of a chart with a horizontal bar for each label. */
-export function nameRows(labels: readonly string[], { paper }: Medium) {
+/** Returns the vertical axis and the height of each of `charts` stacked charts with a horizontal bar for each label. */
+export function nameRows(labels: readonly string[], medium: Medium, charts = 1) {
+  const { paper } = medium;
   const texts = labels.map((label) => wrap(label, paper ? 120 : 300));
   const axis = {
     title: null,
@@ -49,7 +56,7 @@ export function nameRows(labels: readonly string[], { paper }: Medium) {
     },
     labelColor: { condition: { test: "indexof(datum.value, '✗') >= 0", value: alarm }, value: ink },
   };
-  const step = (paper ? 4 : 18) + 14 * Math.max(...texts.map(({ length }) => length));
+  const step = stretched(4 + 14 * Math.max(...texts.map(({ length }) => length)), charts * labels.length, medium);
   return { y: { field: "series", type: "nominal" as const, sort: [...labels], axis }, height: { step } };
 }
 
@@ -63,23 +70,37 @@ export interface LegendEntry {
 const symbolUnit = 4;
 const halfLine = 3.5;
 
+/** Arranges entries of these widths in the fewest rows. If it saves a row, the widest entries share a column. */
+function gridOf(widths: readonly number[], room: number) {
+  const given = [...widths.keys()];
+  const byWidth = given.toSorted((a, b) => widths[b]! - widths[a]!);
+  // Trying the numbers of rows, rather than of columns, gives rows of about the same length.
+  for (let rows = 1; rows < widths.length; rows++) {
+    const places = [...Map.groupBy(given, (place) => place % Math.ceil(widths.length / rows)).values()];
+    const order = [given, given.map((place) => byWidth[places.flat().indexOf(place)]!)].find(
+      (one) => places.reduce((sum, column) => sum + Math.max(...column.map((at) => widths[one[at]!]!)), 0) <= room,
+    );
+    if (order) return { columns: places.length, order };
+  }
+  return { columns: 1, order: given };
+}
+
 /** Returns a legend above the figure, with as many columns as fit. `line` is true if its symbols have lines. */
 export function legendOf(entries: readonly LegendEntry[], { paper, width }: Medium, line = false) {
   const labels = entries.map(({ label }) => label);
   const half = symbolUnit * (line ? halfLine : 1.2);
   const columnPadding = paper ? 7 : 14;
-  const room = paper ? columnWidth - 4 : width + 40;
-  const texts = labels.map((label) => wrap(label, 280));
+  const room = paper ? columnWidth - 18 : width + 40;
+  const texts = labels.map((label) => wrap(label, paper ? 185 : 280));
   const widths = texts.map((lines) => 2 * half + 4 + Math.max(...lines.map(widthOf)) * (paper ? 1 : 13 / smallestText));
-  const needs = (columns: number): number =>
-    Array.from({ length: columns }, (_, column) => Math.max(...widths.filter((_width, i) => i % columns === column)))
-      .map((one) => one + columnPadding)
-      .reduce((sum, one) => sum + one, -columnPadding);
-  // Trying the numbers of rows, rather than of columns, gives rows of about the same length.
-  const columns = labels.map((_, rows) => Math.ceil(labels.length / (rows + 1))).find((one) => needs(one) <= room) ?? 1;
+  const { columns, order } = gridOf(
+    widths.map((one) => one + columnPadding),
+    room + columnPadding,
+  );
   return {
     orient: "top" as const,
     columns,
+    values: order.map((index) => labels[index]!),
     columnPadding,
     gridAlign: "each" as const,
     labelExpr: lookUp(labels, texts),

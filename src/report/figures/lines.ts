@@ -1,4 +1,4 @@
-/** The layers that draw each series as a line with marks, so that series which coincide all remain visible. */
+/** The layers that draw each series as a line with marks. */
 import type { Series, Setting } from "../series/setting.ts";
 import { byContrast } from "../series/style.ts";
 import type { hover } from "./hover.ts";
@@ -6,21 +6,10 @@ import type { lineLegend } from "./labels.ts";
 import type { Medium } from "./medium.ts";
 import { alarm, ink, seriesColour, seriesStyle } from "./theme.ts";
 
-/** The place of a point in px, and the line that it is on. */
-export interface Place {
-  readonly panel: string;
-  readonly line: string;
-  readonly x: number;
-  readonly y: number;
-}
-
-/** Marks that are nearer than this, in px, cover each other. */
-const near = 3.5;
 const markWidth = 7.5;
-const innermostWidth = 6;
 
 /** Series that differ by at most this share at every point are one line. */
-const invisible = 0.005;
+const invisible = 0.01;
 
 const isClose = (a: unknown, b: unknown): boolean => a === b || Math.abs(Number(a) / Number(b) - 1) <= invisible;
 const isEqual = (a: unknown[], b: unknown[]): boolean =>
@@ -51,43 +40,9 @@ export function joined<T extends { readonly series: string }>(all: readonly T[],
     ),
     series: kept.map(relabelled),
     setting: { ...whole, series: whole.series.map(relabelled) },
-    notes: kept.length < labels.size ? ["Equal curves share a line."] : [],
+    notes: kept.length < labels.size ? [`Curves within ${100 * invisible} % of each other share a line.`] : [],
   };
 }
-
-/** Gives the marks that would cover each other decreasing widths in px, so that one lies within the other. */
-export function nested<T extends object>(
-  points: readonly T[],
-  placeOf: (point: T) => Place,
-): (T & { width?: number })[] {
-  const places = points.map(placeOf);
-  const widths = new Map(
-    clustersOf(places).flatMap((cluster) =>
-      cluster.map((place, i) => {
-        const width = innermostWidth + (cluster.length - 1 - i) * Math.min(4, 8 / (cluster.length - 1));
-        return [place, { width: tenths(width) }] as const;
-      }),
-    ),
-  );
-  return points.map((point, index) => ({ ...point, ...widths.get(places[index]!) }));
-}
-
-/** Returns the groups of points of different lines that cover each other. */
-function clustersOf(places: readonly Place[]): Place[][] {
-  const clusters: Place[][] = [];
-  for (const place of places) {
-    const cluster = clusters.find(
-      (others) =>
-        others.every(({ panel, line }) => panel === place.panel && line !== place.line) &&
-        others.some(({ x, y }) => Math.hypot(x - place.x, y - place.y) < near),
-    );
-    if (cluster === undefined) clusters.push([place]);
-    else cluster.push(place);
-  }
-  return clusters.filter(({ length }) => length > 1);
-}
-
-const tenths = (px: number): number => Math.round(px * 10) / 10;
 
 type Legend = ReturnType<typeof lineLegend> | null;
 
@@ -106,9 +61,6 @@ export function markLayer(series: readonly Series[], legend: Legend, tip?: Retur
       color: { ...seriesColour(series), legend },
       shape: seriesStyle(series, "shape"),
       size: { value: { expr: `pow(datum.width || ${markWidth}, 2)` } },
-      // An outline separates nested marks. Around smaller dots that lie close together, it would erase the line.
-      stroke: { value: { expr: `datum.width >= ${innermostWidth} ? 'white' : null` } },
-      strokeWidth: { value: 0.6 },
     },
   };
 }

@@ -8,9 +8,14 @@ export interface Medium {
   readonly height: number;
   /** The number of the part to draw, from 0, if the panels need more than that. */
   readonly part: number;
+  /** The height in px that the plots of a figure share, beyond the least that they need. */
+  readonly stretch?: number;
 }
 
-export const screen: Medium = { paper: false, width: 490, height: Infinity, part: 0 };
+export const screen = { paper: false, width: 490, height: Infinity, part: 0, stretch: 60 } satisfies Medium;
+
+/** Returns the height of each of `rows` plots that stand above each other and need `least` px. */
+export const stretched = (least: number, rows: number, { stretch = 0 }: Medium): number => least + stretch / rows;
 
 /** The size in px of the smallest text in any figure. */
 export const smallestText = 12;

@@ -14,7 +14,7 @@ import { hover, spreadText, sweptPosition, words } from "./hover.ts";
 import { lineLegend, lookUp, nameRows } from "./labels.ts";
 import { boundsLayer, limitedLayer, lineLayer, markLayer } from "./lines.ts";
 import type { Medium } from "./medium.ts";
-import { panels, widthAmong } from "./panels.ts";
+import { layoutOf, panels } from "./panels.ts";
 import { frame, muted } from "./theme.ts";
 import { withGaps } from "../series/plotted.ts";
 import { axisOver, numericAxis, ratioRange } from "./value-axis.ts";
@@ -58,7 +58,7 @@ export function capacityRatios(
     });
     const axis = ratioAxis(rows, `capacity relative to ${capacities[0]!.relativeTo}`);
     const title = { text: settings, fontSize: 13, offset: 5, frame: "group" as const };
-    return { title, ...rowChart(rows, setting.series, axis, "capacity", medium) };
+    return { title, ...rowChart(rows, setting.series, axis, "capacity", medium, all.length) };
   });
   return all.length === 0
     ? null
@@ -71,10 +71,12 @@ function rowChart(
   axis: ReturnType<typeof ratioAxis>,
   noun: string,
   medium: Medium,
+  charts = 1,
 ) {
   const { y, height } = nameRows(
     rows.map(({ label }) => label),
     medium,
+    charts,
   );
   // On screen, each row has its verdict on the right.
   const width = medium.width - (medium.paper ? 60 : 170);
@@ -118,10 +120,8 @@ export function pairedOver(
     dx: dxOf(row.series),
   }));
   const names = distinct(rows.map(({ panel }) => panel));
-  const columns = medium.paper || names.length < 3 ? 1 : 2;
-  const [width, height] = [widthAmong(columns, medium), medium.paper ? 140 : names.length === 1 ? 270 : 170];
   const legend = lineLegend(series, medium);
-  const grid = { field: "panel", names, series, columns, width, height, y: axis };
+  const grid = { field: "panel", names, series, ...layoutOf(names.length, medium), y: axis };
   const { body, parts } = panels(rows, grid, medium, (y) => ({
     layer: [
       lineAtOne("y"),

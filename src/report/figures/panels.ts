@@ -2,7 +2,7 @@
 import type { TopLevelSpec } from "vega-lite";
 import type { Series } from "../series/setting.ts";
 import { boldRatio, lookUp, spoken, wrap } from "./labels.ts";
-import { type Medium, partOf } from "./medium.ts";
+import { type Medium, partOf, stretched } from "./medium.ts";
 import type { axisOver } from "./value-axis.ts";
 
 type Axis = ReturnType<typeof axisOver>;
@@ -30,6 +30,13 @@ const gapIn = ({ paper }: Medium) => (paper ? { column: 16, row: 10 } : { column
 /** Returns the width of each of several panels that together are as wide as a single plot. */
 export const widthAmong = (columns: number, medium: Medium): number =>
   Math.floor((medium.width - gapIn(medium).column * (columns - 1)) / columns);
+
+/** Returns the columns and the size of `count` panels. A screen has room for two in a row. */
+export function layoutOf(count: number, medium: Medium) {
+  const columns = medium.paper ? 1 : Math.min(2, count);
+  const rows = Math.ceil(count / columns);
+  return { columns, width: widthAmong(columns, medium), height: stretched(rows === 1 ? 165 : 115, rows, medium) };
+}
 
 /** Returns the body of a figure, in which `plot` draws a panel with the given vertical axis. */
 export function panels(rows: readonly object[], grid: Grid, medium: Medium, plot: (y: Drawn) => object) {

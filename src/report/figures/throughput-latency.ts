@@ -9,15 +9,15 @@ import type { Setting } from "../series/setting.ts";
 import { panelsOf, sweepPoints, titleOf, valuesIn } from "../series/sweep-points.ts";
 import { number } from "../text.ts";
 import { lineLegend } from "./labels.ts";
-import { boundsLayer, joined, limitedLayer, lineLayer, markLayer, nested } from "./lines.ts";
+import { boundsLayer, joined, limitedLayer, lineLayer, markLayer } from "./lines.ts";
 import type { Medium } from "./medium.ts";
-import { panels, widthAmong } from "./panels.ts";
+import { layoutOf, panels } from "./panels.ts";
 import { boundsNote } from "./sweep-lines.ts";
 import { anyLatency, axisTitle, frame, pooled } from "./theme.ts";
 import { withGaps } from "../series/plotted.ts";
 import { latencyOf } from "../../bench/result/metric.ts";
 import { quantiles } from "./commit-execute-lines.ts";
-import { axisOver, fractionOf, rangeOver } from "./value-axis.ts";
+import { axisOver, rangeOver } from "./value-axis.ts";
 
 /** If saturation multiplies the latency by more than this, a linear axis would hide the latencies before it. */
 const wideLatencies = 15;
@@ -57,7 +57,6 @@ export function throughputLatency(axis: string, whole: Setting, medium: Medium):
   const steps = distinct(points.map((point) => point.load));
   if (steps.length < 2) return null;
   const legend = lineLegend(series, medium);
-  const [width, height] = medium.paper ? [medium.width, 115] : [widthAmong(2, medium), 210];
   // A logarithmic axis would shrink the differences at saturation, which this figure is about.
   const across = rangeOver(
     points.map(({ quantile, throughput, to }) => [quantile, throughput, to]),
@@ -65,25 +64,18 @@ export function throughputLatency(axis: string, whole: Setting, medium: Medium):
   );
   const latencies = points.map(({ quantile, latency, low, high }) => [quantile, latency, low, high] as const);
   const up = rangeOver(latencies, wideLatencies);
-  const rows = nested(points, ({ quantile, series: line, throughput, latency }) => ({
-    panel: quantile,
-    line,
-    x: width * fractionOf(across, throughput, quantile),
-    y: -height * fractionOf(up, latency, quantile),
-  }));
   const x = axisOver("throughput", axisTitle(throughputMeasure, setting), across);
   const value = `${figure("throughput")} + ' ops/s, ' + ${spreadText("latency", "low", "high", "ms")}`;
+  const names = panelsOf(throughputs).flatMap((panel) => quantiles.map(({ name }) => headingOf(panel, name)));
   const grid = {
     field: "quantile",
-    names: panelsOf(throughputs).flatMap((panel) => quantiles.map(({ name }) => headingOf(panel, name))),
+    names,
     series: few.series,
     ...(across.tops && { ownAxis: 45 }),
-    columns: medium.paper ? 1 : 2,
-    width,
-    height,
+    ...layoutOf(names.length, medium),
     y: axisOver("latency", axisTitle(anyLatency, setting), up),
   };
-  const { body, parts } = panels(rows, grid, medium, (y) => ({
+  const { body, parts } = panels(points, grid, medium, (y) => ({
     encoding: { x, y },
     layer: [
       lineLayer(series, legend, { order: { field: "load", type: "quantitative" } }),

@@ -6,7 +6,7 @@ import { figure, hover, words } from "./hover.ts";
 import { latencyAxis, percentileAxis, type PercentilePoint, percentileText, trusted } from "./percentile.ts";
 import type { Setting } from "../series/setting.ts";
 import type { MeasuredRun } from "../series/source.ts";
-import type { Medium } from "./medium.ts";
+import { type Medium, stretched } from "./medium.ts";
 import { panels, widthAmong } from "./panels.ts";
 import { anyLatency, axisTitle, twoKinds, frame, pooled, seriesColour } from "./theme.ts";
 import { withGaps } from "../series/plotted.ts";
@@ -65,7 +65,8 @@ function twoCurves(pair: CurvePair, setting: Setting, medium: Medium): TopLevelS
   const names = setting.series.map((one) => one.label).filter((label) => points.some(({ series }) => series === label));
   const axis = latencyAxis(axisTitle(anyLatency, setting), points);
   const width = widthAmong(Math.min(2, names.length), medium);
-  const grid = { field: "series", names, columns: 2, width, height: medium.paper ? 90 : 160, y: axis };
+  const height = stretched(90, Math.ceil(names.length / 2), medium);
+  const grid = { field: "series", names, columns: 2, width, height, y: axis };
   const { body, parts } = panels(points, grid, medium, (y) => ({
     mark: {
       type: "line",

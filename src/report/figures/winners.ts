@@ -15,11 +15,11 @@ import { isBaseline } from "../verdict.ts";
 import { advance } from "./font.ts";
 import { hover } from "./hover.ts";
 import { boldRatio, lookUp, spoken, wrap } from "./labels.ts";
-import { type Medium, partOf, smallestText } from "./medium.ts";
+import { type Medium, partOf, smallestText, stretched } from "./medium.ts";
 import { frame, pooled } from "./theme.ts";
 
 const most = { rows: 12, panels: 6 };
-/** These sizes are in px. A cell is wide enough for a name of ten letters. */
+/** These sizes are in px. A cell is wider if a winner's name needs it. */
 const [narrowestCell, lineHeight, padding] = [78, 14, 4];
 const heading = { fontSize: 13, offset: 5, frame: "group" };
 
@@ -33,7 +33,9 @@ export function winners(measure: Measure, key: string, whole: Setting, medium: M
   const second = others.find((other) => typeof valuesIn(ranked.runs, other)[0] === "number") ?? others[0];
   if (second === undefined || ranked.series.length < 2) return null;
   const { width } = medium;
-  const fitting = Math.max(2, Math.floor(width / narrowestCell));
+  const words = standings(measure, pointsOf(ranked, key)).flatMap((one) => wrap(winnersOf(one).who, 0));
+  const needed = Math.max(narrowestCell, ...words.map((word) => advance(word, smallestText) + padding));
+  const fitting = Math.max(2, Math.floor(width / needed));
   const [count, otherCount] = [key, second].map((one) => valuesIn(ranked.runs, one).length);
   const [xKey, yKey] = count! > fitting && otherCount! < count! ? [second, key] : [key, second];
   const panelKeys = keysIn(ranked, key, second);
@@ -48,8 +50,10 @@ export function winners(measure: Measure, key: string, whole: Setting, medium: M
     const place = { x: run.varied![xKey]!, y: run.varied![yKey]!, position: placeOf(run, [key, second]) };
     return { ...cellOf(measure, standing, setting, cellWidth), ...place, panel: panelOf(run, panelKeys, setting) };
   });
-  const height = ys.length * (2 * padding + lineHeight * Math.max(2, ...cells.map(({ lines }) => lines.length)));
-  const { shown, parts } = partOf(distinct(cells.map(({ panel }) => panel)), height + 70, medium);
+  const names = distinct(cells.map(({ panel }) => panel));
+  const least = ys.length * (2 * padding + lineHeight * Math.max(2, ...cells.map(({ lines }) => lines.length)));
+  const height = stretched(least, names.length, medium);
+  const { shown, parts } = partOf(names, height + 70, medium);
   // In a facet within a concatenation, Vega-Lite would draw the marks of all panels into each of them.
   const vconcat = shown.map((name) => ({
     ...(name !== "" && { title: { text: wrap(name, width / boldRatio), ...heading } }),

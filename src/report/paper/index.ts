@@ -19,8 +19,9 @@ import { latexOf } from "./tabular.ts";
 import { forFigures } from "../../bench/inputs.ts";
 
 /**
- * Writes the folder `paper/` of a report, and returns its files relative to the report's folder. The files of an
- * earlier call are replaced, and all others are kept. `progress` gets the finished fraction, 0 … 1.
+ * Writes the folder `paper/` of a report, and returns its files relative to the report's folder. The first
+ * is the figure of the answer. The files of an earlier call are replaced, and all others are kept.
+ * `progress` gets the finished fraction, 0 … 1.
  */
 export async function renderPaper(
   given: readonly Source[],

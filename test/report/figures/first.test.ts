@@ -35,7 +35,7 @@ sampled(test, [{}, { conflict: [0, 0.5, 1] }, { mix: ["a", "b"] }], (_, index) =
 );
 
 test("equal curves are one line, which the page finds by each of their names", () => {
-  const rates = [500, 501, 510];
+  const rates = [500, 504, 510];
   const runsAt = () => rates.map((throughputOpsPerSec, id) => run(id, { throughputOpsPerSec }));
   const [first] = figuresOf(sweep({ conflict: [0, 1] }, runsAt, "throughput"));
   const both = "Protocol A, Protocol B";
@@ -54,7 +54,7 @@ test.each([
   const runsAt = ({ valueBytes }) => [run(0, { throughputOpsPerSec: valueBytes === 16 ? 1000 : rate })];
   const [{ spec }] = figuresOf(sweep({ clients: [1, 2], valueBytes: [16, 4096] }, runsAt, "throughput"));
   const svg = await toSvg(spec);
-  expect([spec.resolve.scale.y, svg.match(/>0</g).length]).toEqual([scale, 2]);
+  expect([spec.resolve.scale.y, svg.match(/>0</g).length]).toEqual([scale, scale === "shared" ? 1 : 2]);
   expect(svg).toMatch(/>16-byte values<.*>4 KiB values</s);
 });
 
@@ -81,8 +81,21 @@ test("a protocol that stopped serving has no bar, and says so", () => {
 
 const shownOf = (source) => figuresOf(source).flatMap(({ name, isShown }) => (isShown ? name : []));
 
+test.each([
+  [1000, ["throughput-by-conflict"]],
+  [400, []],
+])("if %i of 1,000 offered ops/s are served, the page leaves out %j", (throughputOpsPerSec, names) => {
+  const { response } = run(0).latencyMs;
+  const load = { rateOpsPerSec: 1000, offeredOpsPerSec: 1000, arrived: 10_000, dropped: 0, arrivals: "poisson" };
+  const openLoop = { ...load, lateMs: response, coordinatedMs: response };
+  const timeline = { windowMs: 1000, completed: Array.from({ length: 10 }, () => throughputOpsPerSec) };
+  const source = sweep({ conflict: [0, 1] }, () => [run(0, { openLoop, timeline, throughputOpsPerSec })]);
+  expect(figuresOf(source).flatMap(({ name, isOnPage }) => (isOnPage ? [] : name))).toEqual(names);
+  expect(shownOf(source).includes("throughput-by-conflict")).toBe(names.length === 0);
+});
+
 test("a single run does not show the charts that have one bar", () =>
-  expect(shownOf(sourceOf(resultOf(run(0))))).toEqual(["latency-by-site", "latency-cdf", "throughput-over-time"]));
+  expect(shownOf(sourceOf(resultOf(run(0))))).toEqual(["latency-by-site", "latency-cdf"]));
 
 test.each([
   ["conflict", "throughput"],

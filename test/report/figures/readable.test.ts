@@ -1,14 +1,15 @@
-/** Checks the drawn figures for what makes them readable: room for low rates, and marks that are not hidden. */
+/** Checks the drawn figures for what makes them readable: room for low rates, whole words and equal heights. */
 import { expect, test } from "vitest";
 import { toSvg } from "../../../src/report/figures/draw.ts";
-import { nested } from "../../../src/report/figures/lines.ts";
+import { inRow, sizeOf } from "../../../src/report/figures/column.ts";
+import { wrap } from "../../../src/report/figures/labels.ts";
 import { numericAxis } from "../../../src/report/figures/value-axis.ts";
 import { figuresOf, resultOf, run, sourceOf } from "../fixture.ts";
 import { simulation } from "../../support/kinds.ts";
 
 const values = [0, 0.02, 0.1, 1];
 const runs = values.flatMap((conflict) =>
-  [0, 1, 2].map((id) => run(id, { varied: { conflict }, throughputOpsPerSec: 500 + 3 * id })),
+  [0, 1, 2].map((id) => run(id, { varied: { conflict }, throughputOpsPerSec: 500 + 6 * id })),
 );
 const figures = figuresOf(sourceOf({ ...resultOf(...runs), sweep: { vary: [{ key: "conflict", values }] } }, []));
 const specOf = (name) => figures.find((figure) => figure.name === name).spec;
@@ -35,11 +36,19 @@ test.each([
   expect(numericAxis(key, xs, [])).toMatchObject({ scale: { type }, axis: { title } });
 });
 
-const placed = (line, ...ys) => ys.map((y, i) => ({ panel: "", line, x: 50 * i, y }));
+test("a label breaks between its words, unless one would fill a column", () => {
+  expect(wrap("with follower-isolated-4s", 60)).toEqual(["with", "follower-isolated-4s"]);
+  expect(wrap("x".repeat(40), 140)).toHaveLength(2);
+});
 
-test("nested marks get smaller towards the top, and other panels do not count", () => {
-  const points = [...placed("a", 0), ...placed("b", 1), { ...placed("c", 0)[0], panel: "other" }];
-  expect(nested(points, (place) => place).map(({ width }) => width)).toEqual([10, 6, undefined]);
+const heightsOf = async (row) => (await inRow(row)).map(({ bare }) => sizeOf(bare).height);
+
+test("all kinds of figure have one height, or that of a neighbour with many panels", simulation, async () => {
+  const plain = figuresOf(sourceOf(resultOf(run(0), run(1))));
+  for (const height of await heightsOf([figures[0], ...plain])) expect(height).toBeCloseTo(340, -1);
+  const [one, many] = await heightsOf([figures[0], figures.find(({ name }) => name === "latency-by-site-by-conflict")]);
+  expect(many).toBeGreaterThan(370);
+  expect(one).toBeCloseTo(many, -1);
 });
 
 test("a sweep has bars by site for each point, and no axis without a panel", simulation, async () => {

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { inColumn, sizeOf } from "../../../src/report/figures/column.ts";
 import { toSvg } from "../../../src/report/figures/draw.ts";
 import { figuresOf, resultOf, run, sourceOf } from "../fixture.ts";
 import { simulation } from "../../support/kinds.ts";
@@ -11,7 +12,7 @@ const swept = (key: string, values: (number | string)[]) => {
     names.map((name, i) =>
       run(0, {
         baseMs: 40 + i,
-        throughputOpsPerSec: 1000 + 10 * i,
+        throughputOpsPerSec: 1000 + 20 * i,
         protocol: name,
         title: name,
         varied: { [key]: value },
@@ -27,8 +28,17 @@ test.each([
   ["mix", ["a", "b"], "throughput-by-mix"],
 ])("over %s %j, the legend of %s names all ten and fits a page", simulation, async (key, values, figure) => {
   const svg = await toSvg(swept(key, values).find(({ name }) => name === figure)!.spec);
-  expect([...svg.matchAll(/>(protocol-[\w-]+)</g)].map(([, name]) => name)).toEqual(names);
+  expect([...svg.matchAll(/>(protocol-[\w-]+)</g)].map(([, name]) => name).sort((a, b) => a.localeCompare(b))).toEqual(
+    names,
+  );
   expect(Number(/ width="(\d+)"/.exec(svg)![1])).toBeLessThan(1000);
+});
+
+test("in a paper, the legend of ten lines takes at most a fifth of the height", simulation, async () => {
+  const [{ svg }] = await inColumn(swept("conflict", [0, 1])[0]!);
+  const legend = Number(/role-legend".*?h[\d.]+v([\d.]+)/.exec(svg)![1]);
+  expect(legend / sizeOf(svg).height).toBeLessThanOrEqual(0.2);
+  expect(sizeOf(svg).width).toBeLessThanOrEqual(340);
 });
 
 test("names at the ends of ten lines stand apart, within the figure's height", simulation, async () => {
