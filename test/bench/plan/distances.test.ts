@@ -154,3 +154,7 @@ test.each([
 ])("a site with two names is refused in %j", (text) => {
   expect(() => readTopology(saved(text))).toThrow(/row "NYC" .* column "New York"/);
 });
+
+test("a row that is far from the column at its position is a site of its own", () => {
+  expect(readTopology(saved(",A,B,C\nA,0,30,60\nB,30,0,50\nOffice,12,40,70")).sites).toEqual(["A", "B", "C", "Office"]);
+});

@@ -216,8 +216,8 @@ class Table {
       if (partners[position] !== undefined || row.cells[0] === "") continue;
       // If no name is shared, the rows may really be other sites than the columns, so their position says nothing.
       const column =
-        unpaired.find((each) => quantityOf(row.cells[each + 1] ?? "")?.value === 0) ??
-        unpaired.find((each) => each === position && unpaired.length < sites.length);
+        unpaired.find((each) => delayOf(row.cells[each + 1]) === 0) ??
+        unpaired.find((each) => each === position && unpaired.length < sites.length && isNearest(row, each));
       if (column !== undefined)
         throw new UsageError(
           `${this.#locationOf(row)()}: the row "${excerpt(row.cells[0]!)}" has no column, and the column "${sites[column]!}" has no row; use the same name for both, or a row and a column for each`,
@@ -248,3 +248,9 @@ class Table {
     return () => `${this.#measured.file}:${line}`;
   }
 }
+
+const delayOf = (cell = ""): number => quantityOf(cell)?.value ?? NaN;
+
+/** No site is further from itself than from another. */
+const isNearest = ({ cells: [, ...delays] }: Row, column: number): boolean =>
+  !delays.some((cell) => delayOf(cell) < delayOf(delays[column]));
