@@ -9,7 +9,7 @@ import { builtInPlugin, listPlugins, loadProtocol, loadWorkload } from "../hosts
 import { didYouMean } from "../sdk/text/did-you-mean.ts";
 import { withoutNotices } from "../sdk/text/notices.ts";
 import { quoted } from "../sdk/text/shell.ts";
-import { watchFlags, withoutFlags } from "./arguments.ts";
+import { watchFlags, withoutFlags } from "../bench/plan/arguments.ts";
 import { valuesOfFlag } from "./built-in-names.ts";
 
 export type Flags = Readonly<Record<string, { readonly type: string; readonly helpValue?: unknown }>>;

@@ -6,7 +6,7 @@ import { clusterKeyOf } from "../bench/run/warm-clusters.ts";
 import { rankingOf } from "../report/findings/reasons.ts";
 import { answersOf } from "../report/terminal/answer.ts";
 import { quoted } from "../sdk/text/shell.ts";
-import { withoutFlags, watchFlags } from "./arguments.ts";
+import { withoutFlags, watchFlags } from "../bench/plan/arguments.ts";
 
 /** Starting, checking and stopping a cluster takes about this many seconds on two cores. */
 const overhead = { inThreads: 1, inProcesses: 2.5 };

@@ -6,7 +6,7 @@ import type { SweepFolder } from "../bench/sweep/folder.ts";
 import { sweepOf, type SweepPlan } from "../bench/sweep/plan.ts";
 import { planPoints, whatChanged } from "../bench/sweep/refine.ts";
 import { crossingSentences, nextPoints } from "../report/findings/refinement.ts";
-import { sweepAxis } from "../report/series/sweep.ts";
+import { refinedAxis } from "../report/series/sweep.ts";
 import { prose } from "../report/terminal/terminal.ts";
 import type { Command } from "./command.ts";
 
@@ -20,8 +20,8 @@ const reasonOf = (sweep: SweepPlan): string | null => {
   const { axes, points, shard } = sweep;
   if (shard !== undefined)
     return "a shard has only some of the runs; allowed after merging them, as sweep --resume MERGED --refine";
-  if (sweepAxis({ sweep: sweepOf(sweep) })?.kind !== "lines")
-    return "this sweep is not drawn as lines; allowed with a --vary of numbers without a unit, such as conflict=0,0.5,1";
+  if (refinedAxis({ sweep: sweepOf(sweep) }) === undefined)
+    return "this sweep is not drawn as lines; allowed with a --vary of numbers or times, such as conflict=0,0.5,1";
   if (points[0]!.plan.protocols.length < 2) return "one protocol has no crossings; allowed with two or more";
   const isSingle = points.every(({ plan }) => plan.topology === null && plan.cluster === null && plan.repeats === 1);
   return isSingle && !axes.some(({ key }) => key === "seed")
@@ -47,7 +47,7 @@ export const addPoints = async (command: Command, folder: SweepFolder): Promise<
     command.logToStderr(`paxbench: warning: crossings are not refined further: ${changed}`);
     return false;
   }
-  const points = await planPoints(folder.plan, sweepAxis(result)!.key, wanted, process.cwd());
+  const points = await planPoints(folder.plan, refinedAxis(result)!.key, wanted, process.cwd());
   folder.refine(points);
   return points.length > 0;
 };

@@ -27,6 +27,7 @@ function layout() {
     inner.bottom > outer.bottom + 1;
   return {
     shown,
+    command: all("#again pre")[0].textContent,
     scenarios: all(".scenarios li").length,
     pageWidth: document.documentElement.scrollWidth,
     columns: new Set(all("figure").map((figure) => Math.round(box(figure).left))).size,
@@ -62,6 +63,7 @@ sampled(test, [
     expect(shown.length).toBeLessThanOrEqual(5);
     expect(shown).toContainEqual(expect.stringContaining(figure));
     expect(rest).toEqual({
+      command: `paxbench sweep --plan ${plan} ${flags}`,
       scenarios,
       pageWidth: width,
       columns,

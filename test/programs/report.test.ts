@@ -31,16 +31,32 @@ const opened = async (width) => {
   return page;
 };
 
-test("the first screen has the verdict, the conditions in a line, the answer and its whole figure", async () => {
+test("the first screen has the conditions in a line, the answer and its whole figure", async () => {
   const page = await opened(1280);
   const boxOf = (selector) => page.locator(selector).first().boundingBox();
-  for (const selector of ["h1", ".setup:has-text('simulated')", ".notice.good", ".said", "#throughput-by-conflict"]) {
+  for (const selector of ["h1", ".setup:has-text('simulated')", ".said", "#throughput-by-conflict"]) {
     const { x, y, width, height } = await boxOf(selector);
     expect([x + width <= 1280, y + height <= 800], `the box of ${selector}`).toEqual([true, true]);
   }
   expect((await boxOf(".setup")).height).toBeLessThan(25);
   const said = await page.locator(".said > p").allInnerTexts();
   expect(said).toEqual([expect.stringMatching(/100\s%.*Protocol C.*throughput/)]);
+});
+
+test("only the answer's table is shown, until a link or printing opens the folds", async () => {
+  const page = await opened(1280);
+  const tables = page.locator("table:visible");
+  expect(await tables.count()).toBe(1);
+  expect(await page.locator(".answer b").allInnerTexts()).toEqual(["*600", "*550", "*400"]);
+  expect(await page.locator("#checks > summary").innerText()).toMatch(/^✓ .*linearizable/);
+  for (const id of ["messages-by-conflict", "again"]) {
+    await page.goto(new URL(`#${id}`, page.url()).href);
+    await page.locator(`#${id} :is(h3, pre)`).first().waitFor();
+  }
+  await page.evaluate(() => dispatchEvent(new Event("beforeprint")));
+  expect(await tables.count()).toBe(await page.locator("table").count());
+  await page.evaluate(() => dispatchEvent(new Event("afterprint")));
+  expect(await tables.count()).toBe(1);
 });
 
 test.each([400, 1280])("at %i px the answer and the figures are on the screen, and readable", async (width) => {

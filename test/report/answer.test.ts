@@ -48,7 +48,7 @@ function outputsOf(result) {
   const sources = [sourceOf(result, [])];
   const sections = sectionsOf(...sources).map((section) => ({ ...section, figures: [] }));
   const html = page({ sources, sections, drawings: new Map(), timelines: new Map() });
-  return [screenOf(result), markdownFindings(sections, sources), html.split("<body>")[1]];
+  return [screenOf(result), markdownFindings(sections, sources), html.split(/<body>|<script/)[1]];
 }
 
 const faultsOf = (...events) => ({ injected: {}, excluded: {}, events, recoveredAfterMs: null });

@@ -109,7 +109,7 @@ describe("no exported file lacks a caveat", () => {
 });
 
 test("a simulated table is not headed Measured, and a live one without warnings has no caveat", () => {
-  expect(markdownOf(tablesOf(sourceOf(resultOf(run(0))))[0])).toMatch(/^## Simulated · /);
+  expect(markdownOf(tablesOf(sourceOf(resultOf(run(0))))[0])).toMatch(/^## .* · simulated · /);
   const live = sourceOf(resultOf(run(0, { simulated: false, transport: "tcp", nonDefault: {} })));
   expect(markdownOf(tablesOf(live)[0])).toMatch(/^## Measured · .*\n\n\|/);
   const mixed = ["sim", "tcp"].map((transport) => run(0, { simulated: transport === "sim", varied: { transport } }));

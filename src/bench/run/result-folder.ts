@@ -33,6 +33,8 @@ export interface Manifest {
   readonly startedAt: string;
   /** The arguments after `paxbench`. */
   readonly command: readonly string[];
+  /** If `command` has merged shards, these are the arguments of their sweep, without `--shard` and `--out`. */
+  readonly mergedFrom?: readonly string[];
   /** For a sweep, this is the name of the file that has its points and their plans. */
   readonly plan: Plan | string;
   readonly environment: Environment;

@@ -77,6 +77,7 @@ export class SweepFolder {
     plan: SweepPlan,
     words: readonly string[],
     cwd: string,
+    mergedFrom?: readonly string[],
   ): Promise<SweepFolder> {
     if (out !== undefined && existsSync(join(resolve(cwd, out), sweepFile))) {
       const folder = resolve(cwd, out);
@@ -98,6 +99,7 @@ export class SweepFolder {
       schema: "paxbench.manifest/1",
       startedAt: startedAt.toISOString(),
       command: words,
+      ...(mergedFrom && { mergedFrom }),
       plan: sweepFile,
       environment: environmentNow(plan.points[0]!.plan.durability),
     });
@@ -155,10 +157,10 @@ export class SweepFolder {
   }
 }
 
-const wordsIn = (folder: string): string[] | undefined => {
+export const wordsIn = (folder: string): string[] | undefined => {
   try {
-    const { command } = JSON.parse(readText(join(folder, "manifest.json"), inputLimits.result)) as Manifest;
-    return command.map(onOneLine);
+    const { command, mergedFrom } = JSON.parse(readText(join(folder, "manifest.json"), inputLimits.result)) as Manifest;
+    return (mergedFrom ?? command).map(onOneLine);
   } catch {
     return undefined; // A sweep can resume without its manifest.
   }

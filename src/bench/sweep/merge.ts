@@ -4,7 +4,8 @@ import { basename, join } from "node:path";
 import { UsageError } from "../../sdk/core/errors.ts";
 import { missingShards } from "../../sdk/text/shard.ts";
 import type { KeptRun } from "../run/result-folder.ts";
-import { planIn, sweepFile, SweepFolder } from "./folder.ts";
+import { planIn, sweepFile, SweepFolder, wordsIn } from "./folder.ts";
+import { withoutFlags } from "../plan/arguments.ts";
 import { campaignOf, differencesOf, refuseOtherOptions } from "./same-runs.ts";
 
 export const isSweepShard = (folder: string): boolean =>
@@ -37,7 +38,8 @@ export const mergeSweep = async (
     if (lost !== undefined)
       throw new UsageError(`${join(path, lost)}: missing; copy the shard's folder with all of its files`);
   }
-  const folder = await SweepFolder.create(out, whole, words, cwd);
+  const ofShard = wordsIn(paths[0]!);
+  const folder = await SweepFolder.create(out, whole, words, cwd, ofShard && withoutFlags(ofShard, ["shard", "out"]));
   if (campaignOf(planIn(folder.results.path)) !== campaignOf(whole))
     throw new UsageError(`--out ${out}: the folder has a sweep of other protocols; name a new or empty folder`);
   if (differencesOf(planIn(folder.results.path), whole).length > 0)

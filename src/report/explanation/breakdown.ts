@@ -58,8 +58,8 @@ export function timeBreakdown(key: string | null, setting: Setting, medium: Medi
   const color = { field: "part", type: "nominal", scale, legend: { orient: "top", columns: medium.paper ? 1 : 2 } };
   const x = valueAxis("to", axisTitle(meanMeasure, setting), [Math.max(...rows.map(({ to }) => to))]);
   const labels = distinct(rows.map(({ label }) => label));
-  const { y, height } = nameRows(labels, medium);
   const panels = [...Map.groupBy(rows, ({ series }) => (key === null ? "" : series))];
+  const { y, height } = nameRows(labels, medium, panels.length);
   const { shown, parts } = partOf(panels, labels.length * height.step + 60, medium);
   const concat = shown.map(([text, values]) => ({
     ...(text && { title: { text, fontSize: 13, offset: 5, frame: "group" } }),

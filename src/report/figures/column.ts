@@ -61,7 +61,7 @@ function heightForLegend(svg: string): number {
 /** The height in px of a figure with its axes and legend, unless it or its neighbour has too many panels for that. */
 const usualHeight = 340;
 
-type RowFigure = Drawn & { readonly spec: TopLevelSpec };
+export type RowFigure = Drawn & { readonly spec: TopLevelSpec };
 
 /** Draws neighbours on the page with one height. That of axes and legends is known only afterwards, so each is measured first. */
 export async function inRow(figures: readonly ReportFigure[]): Promise<RowFigure[]> {

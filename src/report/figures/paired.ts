@@ -113,7 +113,7 @@ export function pairedOver(
   const xs = valuesIn(setting.runs, key);
   // An axis of words has no positions between its values, so intervals may stand side by side there.
   const dxOf = (label: string): number =>
-    kind === "lines" ? 0 : 8 * (series.findIndex((one) => one.label === label) - (series.length - 1) / 2);
+    kind !== "bars" ? 0 : 8 * (series.findIndex((one) => one.label === label) - (series.length - 1) / 2);
   const rows = chart.rows.map((row) => ({
     ...row,
     panel: phrase(row.panel, against(row.baseline)),
@@ -127,11 +127,11 @@ export function pairedOver(
       lineAtOne("y"),
       {
         encoding: {
-          x: kind === "lines" ? numericAxis(key, xs as number[], setting.runs) : wordAxis(key, xs, setting),
+          x: kind !== "bars" ? numericAxis(key, xs as number[], setting.runs) : wordAxis(key, xs, setting),
           y,
         },
         layer: [
-          ...(kind === "lines" ? [lineLayer(series, legend)] : []),
+          ...(kind !== "bars" ? [lineLayer(series, legend)] : []),
           boundsLayer(series, legend),
           markLayer(series, legend, hover(sweptPosition(key, setting), valueTip)),
           ...limitedLayer(rows, {}, medium),

@@ -1,7 +1,6 @@
 /** Chooses the scales and ticks of the figures' numeric axes. */
 import type { RunResult } from "../../bench/result/result.ts";
-import { isInPercent, titleOf } from "../series/sweep-points.ts";
-import { unitOf } from "../series/units.ts";
+import { isInPercent, titleOf, unitIn } from "../series/sweep-points.ts";
 
 /** Above this ratio of largest to smallest value, a linear axis would squeeze the small values into its origin. */
 const logarithmicFrom = 100;
@@ -124,7 +123,7 @@ const keyTitles: Readonly<Record<string, string>> = {
 };
 
 function keyTitle(key: string, runs: readonly RunResult[]): string {
-  const unit = isInPercent(key) ? "%" : unitOf(key);
+  const unit = unitIn(key, runs);
   return Object.hasOwn(keyTitles, key) ? keyTitles[key]! : titleOf(key, runs) + (unit ? ` (${unit})` : "");
 }
 

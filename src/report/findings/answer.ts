@@ -22,6 +22,8 @@ import { aboutPair, aboutPoint, aboutSingleRuns, type Sentence } from "./sentenc
 export interface Part {
   readonly table: AnswerTable | null;
   readonly sentences: readonly Sentence[];
+  /** This is true if the table has another measure than the one that decides the question. */
+  readonly isExtra?: boolean;
 }
 
 export interface Answer {
@@ -79,7 +81,7 @@ export function answerTo(asked: Asked, setting: Setting, key: string | null): An
       const sentences = sentencesAbout(own);
       const said = areSingle ? ranked.at(-1) : sentences.at(-1)?.standing;
       return [
-        ...(addsRate ? [{ table: tableOf(throughput, own, points, said), sentences: [] }] : []),
+        ...(addsRate ? [{ table: tableOf(throughput, own, points, said), sentences: [], isExtra: true }] : []),
         { table: tableOf(metric, own, points, said), sentences },
       ];
     });

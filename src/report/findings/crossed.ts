@@ -111,7 +111,7 @@ function grouped({ noun }: Metric, all: readonly Crossing[], points: readonly Po
     const { from, to } = own[0]!;
     const [losers, winners] = [groups.map(([first]) => first!.behind), groups[0]!.map(({ ahead }) => ahead)];
     const ends = [from, to].map((x) => valueWord(key!, x));
-    const near = nearOf(key!, own);
+    const near = nearOf(key!, own, points);
     const head = `${list(losers)} ${losers.length === 1 ? "falls" : "fall"} behind ${list(winners)}`;
     const between = phrase("between", valuesNamed(key!, ends.join(" and "), runsAt(points)), withPanels(points));
     return `In ${noun}, ${head} ${between}${near && `, ${near} in these runs`}.`;
@@ -119,12 +119,12 @@ function grouped({ noun }: Metric, all: readonly Crossing[], points: readonly Po
 }
 
 /** Says where the order changes, if the points between the clear leads narrow that down on both sides, or to a half. */
-function nearOf(key: string, all: readonly Crossing[]): string {
+function nearOf(key: string, all: readonly Crossing[], points: readonly Point[]): string {
   const { from, to } = all[0]!;
   const turns = all.flatMap(({ turn }) => turn);
   const [low, high] = [Math.min(...turns), Math.max(...turns)];
   const isNarrower = (low > from && high < to) || (high - low) / (to - from) < 0.5 + 1e-9;
-  return isNarrower ? `near ${withUnit(key, `${scaled(key, low)} to ${scaled(key, high)}`)}` : "";
+  return isNarrower ? `near ${withUnit(key, `${scaled(key, low)} to ${scaled(key, high)}`, runsAt(points))}` : "";
 }
 
 /**

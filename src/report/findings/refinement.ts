@@ -2,10 +2,12 @@
 import type { ResultFile, Varied } from "../../bench/result/result.ts";
 import { scaleOf } from "../figures/value-axis.ts";
 import { distinct } from "../list.ts";
-import { sweptSettings } from "../series/families.ts";
+import { alongAxis, sweptSettings } from "../series/families.ts";
 import { stylesOf } from "../series/style.ts";
+import { refinedAxis } from "../series/sweep.ts";
+import { areTimes, msOf, withMs } from "../series/times.ts";
 import { changes, crossings, type Crossover } from "./crossed.ts";
-import { latencies, type Metric, ratesOf } from "./metrics.ts";
+import { hadFailure, latencies, type Metric, metricFor, ratesOf } from "./metrics.ts";
 import { byPanel, type Point, pointsOf, runsAt, withoutBaselines } from "./points.ts";
 
 /** Crossings are narrowed to this share of the axis. */
@@ -17,7 +19,8 @@ type Gap = readonly [number, number];
 export function nextPoints(result: ResultFile): Varied[] {
   return panelsOf(result).flatMap((points) => {
     const key = points[0]!.key!;
-    const typed = (result.sweep!.vary.find((axis) => axis.key === key)!.values as number[]).toSorted((a, b) => a - b);
+    const given = result.sweep!.vary.find((axis) => axis.key === key)!.values;
+    const typed = given.map(msOf).sort((a, b) => a - b);
     const xs = points.map(({ x }) => x as number);
     const values = metricsOf(points)
       .flatMap((metric) => crossings(metric, points))
@@ -26,7 +29,7 @@ export function nextPoints(result: ResultFile): Varied[] {
     const { varied } = runsAt(points)[0]!;
     return distinct(values)
       .sort((a, b) => a - b)
-      .map((x) => ({ ...varied, [key]: x }));
+      .map((x) => ({ ...varied, [key]: areTimes(given) ? withMs(given[0]!, x) : x }));
   });
 }
 
@@ -35,12 +38,18 @@ export function crossingSentences(result: ResultFile): string[] {
   return panelsOf(result).flatMap((points) => metricsOf(points).flatMap((metric) => changes(metric, points)));
 }
 
-const metricsOf = (points: readonly Point[]): Metric[] => [...ratesOf(runsAt(points)), ...latencies];
+/** After a failure, the longest wait decides the answer. */
+function metricsOf(points: readonly Point[]): Metric[] {
+  const runs = runsAt(points);
+  return [...ratesOf(runs), ...latencies, ...(runs.some(hadFailure) ? [metricFor(runs)] : [])];
+}
 
 function panelsOf(result: ResultFile): Point[][] {
-  return sweptSettings([{ folder: "", result, curves: [] }], stylesOf(result.runs)).flatMap(({ key, settings }) =>
-    settings.flatMap((setting) => byPanel(withoutBaselines(pointsOf(setting, key)))),
-  );
+  const axis = refinedAxis(result)!;
+  const { settings } = sweptSettings([{ folder: "", result, curves: [] }], stylesOf(result.runs)).find(
+    ({ key }) => key === axis.key,
+  )!;
+  return settings.flatMap((setting) => byPanel(withoutBaselines(pointsOf(alongAxis(axis, setting), axis.key))));
 }
 
 /** Only the edges of a range are searched, because the runs inside it have shown that they cannot tell the two apart. */

@@ -14,7 +14,7 @@ import { headingOf, type Section } from "./sections.ts";
 export function markdownFindings(sections: readonly Section[], sources: readonly Source[]): string {
   const told = (urgent: boolean): string[] =>
     notices(sources).flatMap((one) => (isUrgent(one) === urgent ? inMarkdown(one.text) : []));
-  const [first, ...others] = sections.filter(({ answer }) => answer);
+  const [first, ...others] = sections.filter(({ isFolded }) => !isFolded);
   const blocks = [
     `# ${first ? inMarkdown(headingOf(first)) : "Findings"}`,
     ...told(true),
@@ -30,12 +30,13 @@ function blocksOf({ setting, setup, answer, figures, findings, certainty }: Sect
   return [
     inMarkdown(setup.brief),
     ...alerts.filter(isDoubt).map(({ text }) => `**${inMarkdown(text)}**`),
+    ...alerts.flatMap(({ kind, text }) => (kind === "assumption" ? inMarkdown(text) : [])),
     headline.map(([value, label]) => `**${value}** ${label}`).join(" · "),
     ...parts.flatMap(({ table, sentences }) => [
-      ...(table ? [`${inMarkdown(table.title)}:`, markdownTable(gridOf(table)), ...table.notes.map(inMarkdown)] : []),
       inMarkdown(sentences.map(({ text }) => text).join(" ")),
+      ...(table ? [`${inMarkdown(table.title)}:`, markdownTable(gridOf(table)), ...table.notes.map(inMarkdown)] : []),
     ]),
-    ...alerts.flatMap((alert) => (isDoubt(alert) ? [] : inMarkdown(alert.text))),
+    ...alerts.flatMap((alert) => (isDoubt(alert) || alert.kind === "assumption" ? [] : inMarkdown(alert.text))),
     scenarioLines(setting.runs)
       .map(([name, line]) => `- ${inMarkdown(`${name}: ${line}`)}`)
       .join("\n"),

@@ -1,5 +1,5 @@
 /**
- * The report's script, which runs in the reader's browser. It shows tooltips, and hides or shows protocols. Its data is
+ * The report's script, which runs in the reader's browser. It shows tooltips, opens folds, and hides or shows protocols. Its data is
  * in the figures (see figures/annotated-svg.ts) and in the page's list of protocols. Without it, the figures are
  * static.
  */
@@ -124,3 +124,24 @@ for (const figure of figures) {
   });
 }
 addEventListener("scroll", () => showTip([]), { passive: true, capture: true });
+
+/** Opens the folds around the part that the address names. */
+function reveal() {
+  const { hash } = document.location;
+  const target = [...document.querySelectorAll("[id]")].find(({ id }) =>
+    [id, encodeURIComponent(id)].includes(hash.slice(1)),
+  );
+  for (let fold = target?.closest("details"); fold; fold = fold.parentElement.closest("details")) fold.open = true;
+  target?.scrollIntoView();
+}
+addEventListener("hashchange", reveal);
+addEventListener("load", reveal);
+
+let closed = [];
+addEventListener("beforeprint", () => {
+  closed = [...document.querySelectorAll("details:not([open])")];
+  for (const fold of closed) fold.open = true;
+});
+addEventListener("afterprint", () => {
+  for (const fold of closed) fold.open = false;
+});

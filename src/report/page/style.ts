@@ -26,17 +26,15 @@ h3 { font-size: 1rem; margin: 1.2rem 0 .3rem; }
 .wide::-webkit-scrollbar-thumb { border-radius: 4px; background: #8a8a8a; }
 .flag { white-space: nowrap; }
 table { border-collapse: collapse; font-size: 13px; font-variant-numeric: tabular-nums; }
-th, td { padding: .35rem .4rem; border-bottom: 1px solid var(--line); text-align: right; vertical-align: bottom; }
+th, td { padding: .35rem .6rem; border-bottom: 1px solid var(--line); text-align: right; vertical-align: bottom; }
 th { font-weight: 500; color: var(--muted); }
 td { white-space: nowrap; vertical-align: baseline; }
 th:first-child, td:first-child { text-align: left; white-space: normal; min-width: 8rem; }
-.words th, .words td { text-align: left; vertical-align: top; white-space: normal; min-width: 6rem; overflow-wrap: anywhere; }
+.words th, .words td { text-align: left; vertical-align: top; white-space: normal; min-width: 6rem; }
 .held { color: var(--good); }
 .failed { color: var(--bad); font-weight: 700; }
 .unknown { color: var(--muted); }
 ul { margin: .2rem 0 .8rem; padding-left: 1.3rem; }
-.findings li:has(details) { list-style: none; }
-.findings summary { list-style-position: outside; }
 summary { cursor: pointer; }
 .small, .files, figcaption { color: var(--muted); font-size: 13px; }
 .files { margin: .3rem 0 1.2rem; }
@@ -62,7 +60,10 @@ pre { padding: .8rem; background: var(--shade); font-size: 13px; white-space: pr
 
 /** Lays out the answer and the figures in two equal columns, or in one on a narrow screen, and styles the tooltips. */
 export const figureStyle = `
-.figures { display: grid; grid-template-columns: repeat(2, minmax(0, 1fr)); gap: 0 1.5rem; margin-top: .6rem; }
+.figures { display: grid; grid-template-columns: repeat(2, minmax(0, 1fr)); gap: 0 2rem; margin-top: 1.2rem; }
+/* The titles, drawings and captions of a row line up. */
+.figures > * { grid-row: span 3; }
+.figures > figure { display: grid; grid-template: subgrid / minmax(0, 1fr); }
 .chains { display: flex; flex-wrap: wrap; gap: .5rem 3rem; margin-bottom: .6rem; }
 .chains p { margin: .2rem 0; }
 .chains svg { max-width: none; }
@@ -71,25 +72,26 @@ figure svg { display: block; overflow: visible; }
 .on-narrow { display: none; margin: .5rem 0; }
 .on-narrow text { font-family: inherit; }
 .figures h3 { margin-top: .3rem; }
-.notice:not(.bad, .alert) { font-size: 13px; }
-.alert { border-color: #b86e00; font-weight: 600; }
+.alert { border-color: #b86e00; }
 .note, .scenarios { margin: .3rem 0; }
 .headline { display: flex; gap: 0 min(5vw, 4rem); margin: .6rem 0; }
 .headline p { margin: 0; color: var(--muted); }
 .headline b { display: block; color: var(--ink); font-size: min(6.2vw, 2.2em); line-height: 1.2; white-space: nowrap; }
 .said, .findings, .setup { margin: .3rem 0 .7rem; overflow-wrap: anywhere; }
-.said { margin-top: 0; }
-.said > p { margin: .5rem 0 .9rem; font-size: 1.1em; line-height: 1.35; }
-.more { margin: .6rem 0; }
-.more > summary { font-weight: 600; }
+.said > p { margin: .6rem 0; font-size: 1.25em; line-height: 1.35; }
+.more { padding: .4rem 0; border-top: 1px solid var(--line); }
+.more .more > summary { padding-left: 1.2rem; }
+.more[open] > summary { margin-bottom: .5rem; font-weight: 600; }
+.passed { margin: .6rem 0 1rem; }
+.passed > summary { color: var(--muted); font-size: 13px; }
 .findings li { margin-bottom: .25rem; }
 .all { display: none; }
 body:has(.protocols input:not(:checked)) .all { display: inline; }
-.answer tr th, .answer td { padding: .2rem .7rem .2rem 0; overflow-wrap: normal; }
-.answer table { font-size: 13.5px; }
+.answer, .answers { margin-bottom: 1rem; }
+.answer table { width: 100%; font-size: 1em; }
+.answer tr > :first-child { padding-left: 0; }
 .answer p { margin: .3rem 0; }
-.protocols { position: sticky; top: 0; z-index: 1; display: flex; flex-wrap: wrap; gap: .1rem .9rem; margin: .8rem 0 .4rem;
-  padding: .3rem .8rem; border: 1px solid var(--line); background: var(--paper); font-size: 13px; }
+.protocols { display: flex; flex-wrap: wrap; gap: .3rem 1.2rem; font-size: 13px; }
 .protocols[hidden], .tip[hidden], .spot[hidden] { display: none; }
 .protocols button { font: inherit; padding: 0 .4em; }
 [data-label] { pointer-events: all; cursor: pointer; user-select: none; touch-action: manipulation; }
@@ -105,15 +107,15 @@ body:has(.protocols input:not(:checked)) .all { display: inline; }
   .on-wide { display: none; }
   .on-narrow { display: block; }
   h1 { font-size: 1.15rem; }
-  .said > p { font-size: 15px; }
+  .said > p { font-size: 1.1em; }
   h2 { margin-top: 1.2rem; }
-  .protocols { position: static; padding: .3rem; }
-  .protocols button { display: none; }
-  .answer tr th, .answer td { padding-right: .5rem; }
+  .answer table { font-size: 13px; }
+  .answer tr > * { min-width: 0; padding: .3rem 0 .3rem .55rem; }
 }
 @media print {
-  .protocols, .tip, .spot { display: none; }
-  .figures { display: block; }
+  #protocols, .tip, .spot { display: none; }
+  .figures, .figures > figure { display: block; }
+  details::details-content { content-visibility: visible; }
   figure h3 { font-size: 12px; }
   figure svg { zoom: .75; }
 }

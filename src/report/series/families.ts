@@ -5,21 +5,29 @@ import { comparedUnder, representativeOf, varying } from "./comparable.ts";
 import type { StyleAssignment } from "./style.ts";
 import { type PlacedRun, type Setting, settings } from "./setting.ts";
 import { allRuns, type MeasuredRun, measuredRuns, type Source } from "./source.ts";
-import { comparedKeys, type SweepAxis, sweepAxis } from "./sweep.ts";
+import { comparedKeys, drawnAxes, type SweepAxis, sweepAxis } from "./sweep.ts";
+import { inMilliseconds } from "./times.ts";
 
 /** The settings in which one key is varied. The sweep's other keys become panels; see `panelOf`. */
 export interface Swept extends SweepAxis {
   readonly settings: readonly Setting[];
+  /** This is true if another axis of the same sweeps has their answer. */
+  readonly isSecond: boolean;
 }
+
+/** Returns a setting as answers and figures need it. Tables keep the values as they were typed. */
+export const alongAxis = ({ key, kind }: SweepAxis, setting: Setting): Setting =>
+  kind === "times" ? inMilliseconds(setting, key) : setting;
 
 /** Groups the runs of sweeps. Those that agree in everything that was not varied form one setting, across results. */
 export function sweptSettings(sources: readonly Source[], styles: StyleAssignment): Swept[] {
-  const sweeps = sources.flatMap((source) => {
-    const axis = sweepAxis(source.result);
-    return axis === undefined ? [] : [{ axis, runs: placedAlong(axis.key, source) }];
-  });
-  return [...Map.groupBy(sweeps, ({ axis }) => `${axis.kind} ${axis.key}`).values()].map((own) => ({
-    ...own[0]!.axis,
+  const sweeps = sources.flatMap((source) =>
+    drawnAxes(source.result).map((axis, index) => ({ axis, isSecond: index > 0, runs: placedAlong(axis.key, source) })),
+  );
+  // Times beside other words, as from two sweeps over topologies, are drawn as words.
+  return [...Map.groupBy(sweeps, ({ axis }) => `${axis.kind === "lines"} ${axis.key}`).values()].map((own) => ({
+    ...(own.find(({ axis }) => axis.kind === "bars") ?? own[0]!).axis,
+    isSecond: own.every(({ isSecond }) => isSecond),
     settings: settings(
       own.flatMap(({ runs }) => runs),
       styles,
@@ -31,15 +39,17 @@ export function sweptSettings(sources: readonly Source[], styles: StyleAssignmen
 export function plainSettings(sources: readonly Source[], styles: StyleAssignment): Setting[] {
   const plain = sources.filter(({ result }) => {
     const axis = sweepAxis(result);
-    return axis === undefined || (axis.kind === "bars" && axis.key !== "replicas");
+    return axis === undefined || (axis.kind !== "lines" && axis.key !== "replicas");
   });
   const runs = allRuns(plain);
   return settings(
     plain.flatMap((source) =>
-      measuredRuns(source).map((run) => ({
-        run,
-        conditions: comparedUnder(representativeOf(run.result, source.result.runs), runs),
-      })),
+      measuredRuns(source)
+        .filter(({ result }) => !result.refined)
+        .map((run) => ({
+          run,
+          conditions: comparedUnder(representativeOf(run.result, source.result.runs), runs),
+        })),
     ),
     styles,
   );

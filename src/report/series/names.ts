@@ -45,9 +45,3 @@ export const placeIn = (runs: readonly RunResult[]): "site" | "replica" =>
 
 /** Qualifies a latency in which each site has the same weight. */
 export const averaged = (runs: readonly RunResult[]): string => `averaged over ${placeIn(runs)}s`;
-
-/** Returns the round trip in ms between any two sites of a stored topology `even-Nms`. */
-export function evenRttIn(topology: string): number | undefined {
-  const [, ms] = /^even-([\d.]+)ms$/.exec(topology) ?? [];
-  return ms === undefined ? undefined : Number(ms);
-}

@@ -10,9 +10,10 @@ import { percent } from "../../bench/result/percent.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import { distinct } from "../list.ts";
 import { duration, number } from "../text.ts";
-import { evenRttIn, hasSites, placeIn, transportNames } from "./names.ts";
+import { hasSites, placeIn, transportNames } from "./names.ts";
 import { costs } from "./simulated.ts";
 import { terms, unusualTerms } from "./terms.ts";
+import { msOf } from "./times.ts";
 import { unlikeOptions } from "./unlike-options.ts";
 
 type Runs = readonly RunResult[];
@@ -143,8 +144,12 @@ function unequalOptions(runs: Runs): string[] {
 
 function network(runs: Runs, nameOf: (run: RunResult) => string): string[] {
   const hosts = [...Map.groupBy(runs, hostOf)].map(([host, own]) => {
-    const trips = own.map(({ topology, distances }) => (topology && !distances ? evenRttIn(topology) : undefined));
-    if (trips.every((ms) => ms !== undefined)) return `${host} with round trips of ${range(trips)} ms`;
+    const trips = own.map(({ topology, distances }) => (topology && !distances ? msOf(topology) : NaN));
+    const [where, other] = distinct(
+      own.map(({ clientSites }) => (clientSites ? `, clients at ${clientSites.join(", ")}` : "")),
+    );
+    if (trips.every((ms) => ms >= 0) && other === undefined)
+      return `${host} with round trips of ${range(trips)} ms${where}`;
     if (own.every(({ topology }) => topology === null)) return host;
     const places = either(own, (run) => {
       if (run.topology === null) return "without delays";

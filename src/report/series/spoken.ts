@@ -4,6 +4,7 @@ import type { RunResult } from "../../bench/result/result.ts";
 import { size } from "../text.ts";
 import { placeIn, readNames, transportNames } from "./names.ts";
 import { scaled, withUnit } from "./sweep-points.ts";
+import { timeNamed } from "./times.ts";
 
 type Runs = readonly RunResult[];
 
@@ -38,6 +39,7 @@ export function valueWord(key: string, value: Conditions[string]): string {
 
 /** `values` are `valueWord`s, as in "0 to 10", for which this returns "0 to 10 % conflicts". */
 export function valuesNamed(key: string, values: string, runs: Runs): string {
+  if (timeNamed(key, runs) !== null) return `${key === "topology" ? "round trips of " : `${key}=`}${values} ms`;
   if (key === "leader" && /^(best|worst)$/.test(values)) return `the ${values} leader`;
   // Their speed would otherwise look like a free gain.
   if (key === "read-by" && values === "snapshot") return `${readNames.snapshot} (which may be stale)`;

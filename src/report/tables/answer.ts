@@ -1,6 +1,6 @@
 /** The tables of an answer: one metric for each series and point, or the winners of each point. */
 import { isStall } from "../../bench/result/metric.ts";
-import { keyOfMarks, markOf } from "../findings/marks.ts";
+import { keyOfMarks, markOf, marks } from "../findings/marks.ts";
 import type { Metric } from "../findings/metrics.ts";
 import { byPanel, byValue, type Point, runsAt, seriesAt, shownValue, withPanels } from "../findings/points.ts";
 import { contenders, hasStopped, medians, type Standing, toleratedBy, valueText } from "../findings/rank.ts";
@@ -26,11 +26,13 @@ export const gridOf = ({
   words,
 }: Pick<AnswerTable, "cells" | "words">): Pick<Table, "columns" | "rows" | "words"> => ({
   columns: headings!.map(plainColumn),
-  rows: rows.map((row) => row.map(plainCell)),
+  rows: rows.map((row) =>
+    row.map((text, column) => ({ ...plainCell(text), isBest: column > 0 && text.startsWith(marks.best) })),
+  ),
   ...(words && { words }),
 });
 
-const headingOf = (point: Point): string => withUnit(point.key!, shownValue(point));
+const headingOf = (point: Point): string => withUnit(point.key!, shownValue(point), runsAt([point]));
 
 /** `ranked` are the points of one panel. A sentence describes the standing that is `said`. */
 export function answerTable(metric: Metric, ranked: readonly Standing[], said?: Standing): AnswerTable {

@@ -12,8 +12,8 @@ import { type Cell, nameCell, plainColumn, type Table, textCell } from "./table.
 export function crossingTable(setting: Setting, key: string, ending: string): Table {
   const panels = byPanel(withoutBaselines(pointsOf(setting, key)));
   const hasPanels = panelsIn(setting, key).length > 1;
-  const valueCell = (x: number): Cell => ({ text: valueText(key, x), values: [x] });
-  const rounded = (x: number): string => valueText(key, Number(x.toPrecision(3)));
+  const valueCell = (x: number): Cell => ({ text: valueText(key, x, setting.runs), values: [x] });
+  const rounded = (x: number): string => valueText(key, Number(x.toPrecision(3)), setting.runs);
   const rows = [throughput, ...latencies].flatMap((metric) =>
     panels.flatMap((points) =>
       crossings(metric, points).map(({ behind, ahead, from, to, turn, at, isInterpolated }) => {
@@ -27,7 +27,7 @@ export function crossingTable(setting: Setting, key: string, ending: string): Ta
           seriesCell(ahead),
           valueCell(from),
           valueCell(to),
-          { text: turn.map((x) => valueText(key, x)).join(" to "), values: turn },
+          { text: turn.map((x) => valueText(key, x, setting.runs)).join(" to "), values: turn },
           isInterpolated
             ? { text: bounded(at, rounded), values: [at.median, at.low, at.high] }
             : { text: "–", values: [null, null, null] },

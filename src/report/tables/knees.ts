@@ -53,12 +53,12 @@ export function kneeAnswer(sources: readonly Source[]): AnswerTable | null {
   );
   const isNoisy = rows.length > 1 && all.some(({ simulated }) => !simulated);
   const notes = [
-    ...distinct(ramps.flatMap(({ result }) => result.knees!.map(({ rule }) => `sustained: ${rule}`))),
+    ...distinct(ramps.flatMap(({ result }) => result.knees!.map(({ rule }) => `A rate is sustained if ${rule}.`))),
     ...(isNoisy
-      ? [`each is one live ramp, so their order may be chance; to compare protocols, use run ${remedy(all)}`]
+      ? [`Each protocol was measured once, so their order may be chance. To compare them, use run ${remedy(all)}.`]
       : []),
   ];
   const headings = ["protocol", "highest sustained rate", "p99 there (pooled)", "next step"];
   const sorted = rows.toSorted((a, b) => b.rank - a.rank).map(({ cells }) => cells);
-  return { title: `Rates · ${notes.join(" · ")}`, cells: [headings, ...sorted], notes: [], words: true };
+  return { title: "Highest sustained rates", cells: [headings, ...sorted], notes, words: true };
 }

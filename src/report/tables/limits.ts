@@ -16,10 +16,14 @@ export function withLimits(table: Table, warningsAdded: true | "last" = "last"):
   };
   // Runs with a scenario rarely have a limit, so their tables were released without that column.
   const expectsLimit = runs.flat().some(({ limit, faults }) => limit !== undefined && !faults);
+  const warnings = column("warnings", warningsAdded, (own) =>
+    plainCell(distinct(own.flatMap(rulesOf)).join(", ") || null),
+  );
   const all = [
     ...(differInTolerance(runs) ? [column("tolerated failures", true, (own) => plainCell(toleranceOf(own)))] : []),
     { ...column("limited by", expectsLimit || "last", (own) => limitCell(rankable(own))), title: "bottleneck" },
-    column("warnings", warningsAdded, (own) => plainCell(distinct(own.flatMap(rulesOf)).join(", ") || null)),
+    // The warnings stand above every table, so the column only says which rows they concern.
+    { ...warnings, hidden: distinct(warnings.cells.map(({ text }) => text)).length < 2 },
     { ...column("accident", "last", (own) => plainCell(accidentsText(own) || null)), title: "disturbance" },
   ];
   const rows = table.rows.map((row, index) => [...row, ...all.map(({ cells }) => cells[index]!)]);

@@ -86,11 +86,9 @@ function pointsOf(setting: Setting, key: string | null): { keyColumns: Column[];
 export function pointTable(setting: Setting, key: string | null, ending: string): Table {
   const columns = measureColumns(setting.runs);
   const { keyColumns, points } = pointsOf(setting, key);
-  const kinds = distinct(setting.runs.map(({ simulated }) => (simulated ? "Simulated" : "Measured")));
-  const single = kinds.length === 1 ? kinds[0]! : "Results";
   return withLimits({
     name: `points${ending}`,
-    title: points.some(({ runs }) => runs.length > 1) ? "Medians [bounds]" : single,
+    title: `Throughput, latency and messages${points.some(({ runs }) => runs.length > 1) ? ": medians [bounds]" : ""}`,
     columns: [...keyColumns, plainColumn("protocol"), plainColumn("runs"), ...columns],
     rows: points.map(({ keyCells, label, runs }) => [
       ...keyCells,

@@ -6,7 +6,7 @@ import { type Alert, isDoubt } from "../findings/alerts.ts";
 import { type Answer, answerTo, type Part, sentencesIn } from "../findings/answer.ts";
 import { missedThresholds, withoutFaults } from "../findings/verdict.ts";
 import { distinct } from "../list.ts";
-import { plainSettings, sweptSettings } from "../series/families.ts";
+import { alongAxis, plainSettings, sweptSettings } from "../series/families.ts";
 import { changedOptions, namedByProtocol } from "../series/notes.ts";
 import { stylesOf } from "../series/style.ts";
 import { varyingTolerance } from "../series/tolerance.ts";
@@ -26,7 +26,7 @@ export function answersOf(result: ResultFile): Answer[] {
   const sources = [{ folder: "", result, curves: [] }];
   const styles = stylesOf(result.runs);
   const [swept] = sweptSettings(sources, styles);
-  const settings = swept?.settings ?? plainSettings(sources, styles);
+  const settings = swept?.settings.map((setting) => alongAxis(swept, setting)) ?? plainSettings(sources, styles);
   return settings.map((setting) => answerTo(result.sweep ?? {}, setting, swept?.key ?? null));
 }
 

@@ -120,7 +120,7 @@ describe.each(accidentKinds)("%s", (kind) => {
 
   test("a result without another run still has a report", () => {
     const only = live(0, had(kind));
-    expect(pageOf(sourceOf(resultOf(only)))).toMatch(new RegExp(`notice bad">[^<]*not ranked[^]*<td>${name}`));
+    expect(pageOf(sourceOf(resultOf(only)))).toMatch(/notice bad">[^<]*not ranked/);
     expect(figuresOf(sourceOf(resultOf(only))).length > 0).toBe(hasNumbers);
     expect(summary([only])).not.toMatch(/NaN|undefined/);
     expect(compareResults([only], [live(0)]).points).toMatchObject([

@@ -1,0 +1,98 @@
+/** Lays out one section of the page: its answer with a few figures, and then its folds. */
+import type { RunResult } from "../../bench/result/result.ts";
+import { requestDiagrams } from "../explanation/diagrams.ts";
+import type { ReportFigure } from "../figures/figures.ts";
+import { type Alert, isDoubt } from "../findings/alerts.ts";
+import { type Answer, sentencesIn } from "../findings/answer.ts";
+import { capitalized } from "../findings/words.ts";
+import { Html, html } from "../html.ts";
+import { comparisonOf } from "../prediction/comparison.ts";
+import { type AnswerTable, gridOf } from "../tables/answer.ts";
+import { htmlOf } from "../tables/table.ts";
+import { plural } from "../text.ts";
+import { type Drawing, figureOf, fold, tableWithTitle } from "./parts.ts";
+import { scenarioLines } from "./scenarios.ts";
+import type { Section } from "./sections.ts";
+
+export type Drawings = ReadonlyMap<string, Drawing>;
+
+/** Returns the figures that are shown, row by row. The first stands beside the table. A last one that would be alone is folded. */
+export function rowsOf(section: Section): ReportFigure[][] {
+  const shown = section.figures.filter(({ isShown }) => isShown && !section.isFolded);
+  const tables = Math.sign(tablesIn(section, true).length);
+  const rows = [...Map.groupBy(shown, (_, index) => Math.floor((index + tables) / 2)).values()];
+  return rows.filter((row, index) => index === 0 || row.length === 2);
+}
+
+function figuresIn(section: Section, drawings: Drawings, isShown: boolean): Html[] {
+  const shown = rowsOf(section).flat();
+  const figures = isShown ? shown : section.figures.filter((one) => one.isOnPage && !shown.includes(one));
+  return figures.map((one) => figureOf(one, drawings.get(one.name)!));
+}
+
+const grid = (cells: readonly Html[]): Html => html`<div class="figures">
+${cells}</div>`;
+
+/** Only the tables of the deciding measure are shown. A map has its figure instead. */
+function tablesIn({ answer, figures }: Section, isShown: boolean): Html[] {
+  const isDrawn = answer?.isMap && figures[0]?.name.startsWith("winners");
+  return (answer?.parts ?? []).flatMap(({ table, isExtra }) =>
+    table && !(isDrawn || isExtra) === isShown ? answerTable(table) : [],
+  );
+}
+
+/** Returns what a reader sees without a click. `notices` stand above the answer. */
+export function answerOf(section: Section, drawings: Drawings, notices: readonly Html[]): Html {
+  const { setting, setup } = section;
+  const answer = section.answer!;
+  const alerts = (applies: (alert: Alert) => boolean, style: string): Html[] =>
+    answer.alerts.filter(applies).map(({ text }) => html`<p class="${style}">${text}</p>`);
+  const scenarios = scenarioLines(setting.runs).map(([name, line]) => html`<li><b>${name}</b>: ${line}</li>`);
+  const tables = tablesIn(section, true);
+  const said = sentencesIn(answer).map(({ text }) => html`<p>${text}</p>`);
+  const remarks = html`${scenarios.length > 0 ? html`<ul class="scenarios small">${scenarios}</ul>` : ""}
+${alerts((alert) => !isDoubt(alert) && alert.kind !== "assumption", "note small")}`;
+  return html`<p class="setup small">${setup.brief}</p>
+${notices}${alerts(isDoubt, "notice alert")}${alerts(({ kind }) => kind === "assumption", "note")}
+${unbroken(html`${headlineOf(answer)}<div class="said">${said}</div>`)}
+${grid([...(tables.length > 0 ? [html`<div class="answers">${tables}${remarks}</div>`] : []), ...figuresIn(section, drawings, true)])}
+${tables.length > 0 ? "" : remarks}${predictionOf(setting.runs)}${requestDiagrams(setting)}`;
+}
+
+/** Returns the folds of a section. `ending` makes their ids unique on the page. */
+export function foldsOf(section: Section, drawings: Drawings, ending: string): Html {
+  const { setup, certainty, findings, tables } = section;
+  const figures = figuresIn(section, drawings, false);
+  const items = findings.flatMap(({ text, exact, isNotice }) =>
+    isNotice ? [] : html`<li>${text} <span class="small">${exact}</span></li>`,
+  );
+  const notes = html`<ul class="findings"><li>${capitalized(setup.rest)}</li><li>${certainty}</li>${items}</ul>`;
+  return html`${figures.length > 0 ? fold(`figures${ending}`, plural(figures.length, "more figure"), grid(figures)) : ""}
+${fold(`tables${ending}`, "Tables of throughput, latency and messages", [...tablesIn(section, false), ...tables.map(tableWithTitle)])}
+${fold(`notes${ending}`, "How the runs were made and ranked, and what limited them", notes)}`;
+}
+
+/** Returns the figures and tables of a section whose answer is in an earlier one. */
+export const withoutAnswer = (section: Section, drawings: Drawings): Html =>
+  html`${grid(figuresIn(section, drawings, false))}${section.tables.map(tableWithTitle)}`;
+
+function predictionOf(runs: readonly RunResult[]): Html | string {
+  const comparison = comparisonOf(runs);
+  if (comparison === null) return "";
+  const { cells, notes, commands } = comparison;
+  return html`${cells.length > 0 ? html`<h3>Measured and predicted latency</h3>${htmlOf(gridOf({ cells }))}` : ""}
+${notes.map((note) => html`<p class="note">${note}</p>`)}
+${commands.map(([purpose, own]) => html`<p class="small">${purpose}:</p><pre>${own.join("\n")}</pre>`)}`;
+}
+
+const unbroken = ({ text }: Html): Html => new Html(text.replaceAll(/(?<=\d) (?=%|ms\b)/g, "\u00a0"));
+
+const headlineOf = ({ headline }: Answer): Html | string =>
+  headline.length === 0
+    ? ""
+    : html`<div class="headline">${headline.map(([value, label]) => html`<p><b>${value}</b> ${label}</p>`)}</div>`;
+
+const answerTable = (table: AnswerTable): Html =>
+  unbroken(
+    html`<div class="answer"><h3>${table.title}</h3>${htmlOf(gridOf(table))}${table.notes.map((note) => html`<p class="small">${note}</p>`)}</div>`,
+  );
