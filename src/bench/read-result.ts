@@ -459,7 +459,7 @@ const shape = fields.superRefine(({ sweep, runs }, context) => {
 export const readResult = (path: string, cwd: string): ResultFile => {
   const given = resolve(cwd, path);
   const stats = statSync(given, { throwIfNoEntry: false });
-  if (stats === undefined) throw new UsageError(`${path}: no such result; allowed: a result folder or its result.json`);
+  if (stats === undefined) throw new UsageError(`${path}: no such result; name a result folder or its result.json`);
   return resultIn(stats.isDirectory() ? join(given, "result.json") : given);
 };
 
@@ -475,11 +475,11 @@ export interface StoredResult {
 export const readFolder = (path: string, cwd: string): StoredResult => {
   const given = resolve(cwd, path);
   const stats = statSync(given, { throwIfNoEntry: false });
-  if (stats === undefined) throw new UsageError(`${path}: no such folder; allowed: a result folder`);
-  if (!stats.isDirectory()) throw new UsageError(`${path}: is a file; allowed: a result folder`);
+  if (stats === undefined) throw new UsageError(`${path}: no such folder; name a result folder`);
+  if (!stats.isDirectory()) throw new UsageError(`${path}: is a file; name a result folder`);
   const folder = realpathSync(given);
   const file = join(given, "result.json");
-  if (!existsSync(file)) throw new UsageError(`${path}: has no result.json; allowed: a result folder of run or sweep`);
+  if (!existsSync(file)) throw new UsageError(`${path}: has no result.json; name a result folder of run or sweep`);
   const result = resultIn(file);
   // A sweep that was killed or is still running has finished more runs than its result.json lists.
   if (result.incomplete && existsSync(join(given, sweepFile))) {
@@ -509,7 +509,7 @@ const curvesIn = (folder: string, { files }: RunResult, index: number): LatencyC
     const file = join(folder, files.histograms[kind]);
     if (statSync(file, { throwIfNoEntry: false })?.isFile() !== true) {
       throw new UsageError(
-        `${file}: missing, though runs.${index} names it; allowed: a result folder with all of its histograms`,
+        `${file}: missing, though runs.${index} names it; name a result folder with all of its histograms`,
       );
     }
     const curve = curveOf(readText(file));

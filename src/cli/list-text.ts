@@ -5,7 +5,7 @@ import { definitions, indented } from "./help-layout.ts";
 
 const purposes = {
   protocols: "what the replicas run (--protocol NAME)",
-  sets: "several protocols at once (--protocol NAME)",
+  sets: 'several protocols at once, as "paxbench list sets" shows (--protocol NAME)',
   external: "other systems to measure (--protocol NAME)",
   workloads: "what the clients request (--workload NAME)",
   yardsticks: "simplified protocols to compare with (--protocol NAME)",
@@ -13,7 +13,7 @@ const purposes = {
   scenarios: "faults to inject during a run (--scenario NAME)",
   costs: "CPU costs for the simulator (--costs NAME)",
   plans: "ready-made experiments (sweep --plan NAME)",
-  options: "settings of paxbench itself (--set KEY=VALUE)",
+  options: 'settings of paxbench itself, as "paxbench list run" shows (--set KEY=VALUE)',
 };
 
 export type Kind = keyof typeof purposes;

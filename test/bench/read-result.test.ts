@@ -152,8 +152,8 @@ describe("what is damaged is told in one line: what, where, what is allowed", ()
   });
 
   test.each([
-    ["nowhere", "nowhere: no such folder; allowed: a result folder"],
-    ["whole/result.json", "whole/result.json: is a file; allowed: a result folder"],
+    ["nowhere", "nowhere: no such folder; name a result folder"],
+    ["whole/result.json", "whole/result.json: is a file; name a result folder"],
   ])("%s", (path, message) => {
     expect(() => readFolder(path, root)).toThrow(message);
   });

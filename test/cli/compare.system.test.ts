@@ -87,7 +87,7 @@ describe("paxbench compare", () => {
   it("compares two protocols of one result, and shows a failed check", async () => {
     const { code, stdout } = await paxbench("compare -p protocol-0,protocol-2 three");
     expect(code).toBe(0);
-    expect(stdout).toMatch(/^protocol is protocol-0 in A, protocol-2 in B\n\nProtocol A and Protocol C\n/);
+    expect(stdout).toMatch(/^Protocol A and Protocol C\n/);
     expect(stdout).toMatch(/^ +protocol-0 +protocol-2 +protocol-2 \/ protocol-0 /m);
     expect(stdout).toMatch(/^throughput, ops\/s +12,345 +7,716 +0\.625 /m);
     expect(stdout).toMatch(/^siteMean\.p50, ms .* 1\.600 /m);
@@ -114,7 +114,7 @@ describe("paxbench compare", () => {
     ["compare slow", /^paxbench: compare needs two results, /],
     ["compare three", /^paxbench: three has protocol-0, protocol-1, protocol-2: choose two, as in -p /],
     ["compare three -p protocol-0,raft", /^paxbench: -p raft: three has no such protocol; allowed: protocol-0, /],
-    ["compare slow nowhere", /^paxbench: nowhere: no such result; allowed: a result folder or its result\.json$/],
+    ["compare slow nowhere", /^paxbench: nowhere: no such result; name a result folder or its result\.json$/],
     ["compare slow empty", /^paxbench: cannot read .*empty\/result\.json: there is no such file$/],
     ["compare slow cut", /^paxbench: .*cut\/result\.json:1:\d+: /],
     ["compare slow old", /^paxbench: .*old\/result\.json:1:\d+: schema: allowed: "paxbench\.result\/1"$/],

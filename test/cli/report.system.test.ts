@@ -81,7 +81,7 @@ it("-p and --label write a report of their own, and leave the result's report al
 
 it.each<readonly [string, RegExp]>([
   ["report three -p protocol-0 --out three", /^paxbench: --out three: the folder is not empty; allowed: /],
-  ["report nowhere", /^paxbench: nowhere: no such folder; allowed: a result folder$/],
+  ["report nowhere", /^paxbench: nowhere: no such folder; name a result folder$/],
   ["report results/a/1 results/latest --out twice", /^paxbench: results\/latest: is given twice; name each/],
   ["report results/none/3", /^paxbench: results\/none\/3: no runs to report on$/],
   ["report results/latest --out full", /^paxbench: --out full: the folder is not empty; allowed: /],

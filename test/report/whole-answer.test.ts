@@ -51,6 +51,19 @@ test.each([
   ["unequal defaults under faults", unequal(() => ({ faults })), differ, true],
   ["unequal defaults of a plug-in", unequal((asks) => asks && { plugin: true }), differ, true],
   ["an option that was set for one protocol", unequal((asks) => asks && { nonDefault: { asks } }), differ, true],
+  [
+    "an option that only a stopped protocol has",
+    [
+      {
+        options: { asks: false },
+        faults: { ...faults, events: [{ atMs: 1000, fault: { type: "crash", replica: 0 } }] },
+        timeline: { windowMs: 1000, completed: [100, 0, 0, 0, 0] },
+      },
+      { faults },
+    ],
+    "Protocol A stopped with asks=false",
+    true,
+  ],
   ["unequal defaults without an election", unequal(() => ({})), differ, false],
 ])("terminals, the page, figures and captions agree on stating %s", (_, changes, text, isStated) => {
   const runs = changes.map((own, id) => run(id, own));

@@ -262,7 +262,7 @@ export function multicastNote(series: readonly NamedRuns[]): string[] {
   const names = series.filter(({ runs }) => runs.some(({ multicast }) => multicast)).map(({ name }) => name);
   if (names.length === 0) return [];
   return [
-    `clients of ${names.join(", ")} send to all replicas, so any batching is up to the protocol; message counts leave that traffic out`,
+    `clients of ${names.join(", ")} send to all replicas, so paxbench does not batch their requests, nor count them as messages`,
   ];
 }
 

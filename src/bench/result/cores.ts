@@ -21,9 +21,9 @@ export function sharedCoresNote(runs: readonly RunResult[]): string[] {
   const where = sharing.length < runs.length ? "in some runs, " : "";
   const remedy = runs.some(({ simulated, external }) => simulated || external)
     ? ""
-    : ". With --transport tcp --replica-cpu auto, each replica gets a slower core of its own";
+    : ". With --transport tcp --replica-cpu auto, each replica is limited to its own share of a core";
   return [
-    `${where}the replicas share ${cores} ${cores === "1" ? "core" : "cores"}, so throughput compares their total work, and not only that of the busiest one${remedy}`,
+    `${where}the replicas share ${cores} ${cores === "1" ? "core" : "cores"}, which hides the bottleneck of a busy leader: throughput compares the total work of all replicas${remedy}`,
   ];
 }
 

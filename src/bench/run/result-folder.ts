@@ -338,7 +338,7 @@ const attempt = (what: string, write: () => void, allowed = "a folder that can b
   } catch (error) {
     if (error instanceof UsageError) throw error;
     throw new UsageError(
-      `${what}: cannot write there (${(error as NodeJS.ErrnoException).code ?? String(error)}); allowed: ${allowed}`,
+      `${what}: cannot write there (${(error as NodeJS.ErrnoException).code ?? String(error)}); choose ${allowed}`,
     );
   }
 };

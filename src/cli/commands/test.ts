@@ -123,8 +123,8 @@ const summaryOf = (run: TestResult["cases"], skipped: number): string => {
   const failed = run.filter(({ passed }) => !passed).length;
   const remarked = run.filter(({ passed, remarks }) => passed && remarks !== undefined).length;
   if (failed > 0)
-    return `${failed} of ${run.length + skipped} cases failed${remarked === 0 ? "" : `, ${remarked} passed with remarks`}`;
-  const passed = `${run.length} cases passed${remarked === 0 ? "" : `, ${remarked} with remarks`}`;
+    return `${failed} of ${run.length + skipped} cases failed${remarked === 0 ? "" : `, ${remarked} passed with warnings`}`;
+  const passed = `${run.length} cases passed${remarked === 0 ? "" : `, ${remarked} with warnings`}`;
   return skipped === 0 ? `all ${passed}` : `${passed}, ${skipped} not run`;
 };
 

@@ -22,7 +22,7 @@ export interface LoadSite {
 }
 
 /** Nodes within this many ms of each other are in one data centre or region. */
-const oneRegionMs = 5;
+export const oneRegionMs = 5;
 /** Long round trips may differ by this share through noise alone. */
 const noise = 0.05;
 /** A generator within this many ms of a replica is at its site. The simulator takes that way for 0 ms. */

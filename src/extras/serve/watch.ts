@@ -8,6 +8,7 @@ import type { Fault } from "../../cluster/faults/scenario.ts";
 import type { NodeId } from "../../cluster/group/spec.ts";
 import type { Listening } from "./plan/listening.ts";
 import type { Plan, PlannedRun } from "../../bench/plan/planned.ts";
+import { transportNames } from "../../report/series/names.ts";
 import { plural } from "../../report/text.ts";
 import { version } from "../../bench/result/environment.ts";
 import type { RunHooks } from "../../hosts/runtime/coordinator/outcome.ts";
@@ -30,7 +31,7 @@ export class WatchedRuns {
       this.#current.monitor,
       {
         title: this.#current.title,
-        subtitle: `benchmark · ${plan.transport} · ${plural(plan.clientsPerSite, "client")} per site · ${this.doing}`,
+        subtitle: `benchmark · ${transportNames[plan.transport]} · ${plural(plan.clientsPerSite, "client")} per ${plan.topology ? "site" : "replica"} · ${this.doing}`,
         steps: [],
         changing: false,
         processes: [],

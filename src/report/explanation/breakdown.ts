@@ -34,7 +34,7 @@ const casesOf = (setting: Setting, key: string | null) =>
   pointsOf(setting, key).flatMap(({ x, settings, entries }) =>
     entries.flatMap(({ name, runs: all }) => {
       const runs = all.filter(({ explanation, completed }) => explanation && completed > 0);
-      const point = key === null ? "" : [settings, valueNamed(key, x)].filter(Boolean).join(", ");
+      const point = key === null ? "" : [settings, valueNamed(key, x, setting.runs)].filter(Boolean).join(", ");
       return runs.length === 0 ? [] : { name, point, runs, explanations: runs.map(({ explanation }) => explanation!) };
     }),
   );

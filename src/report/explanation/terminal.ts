@@ -35,7 +35,7 @@ function screenOf(name: string, run: RunResult, count = screenLines): string {
     .map((part) => `${partTitles[part]} ${number(meanMs[part])}`);
   const text = [
     `${runTitle(name, run)}: where the time goes, in ms`,
-    `mean of all requests: ${parts.join(" · ")}`,
+    `mean over all requests, not over sites: ${parts.join(" · ")}`,
     ...chainsOf(slowestRequests(run)).flatMap((request) => linesOf(request, count)),
   ].join("\n");
   return count > 1 && prose(text, 80).split("\n").length > screenLines ? screenOf(name, run, count - 1) : prose(text);

@@ -57,8 +57,8 @@ export const chainsOf = (requests: readonly ExplainedRequest[]): Chain[] =>
 export const requestTitle = ({ site, names, latencyMs }: Chain): string =>
   `${names.join(" and ")} request at ${site}, ${duration(latencyMs)}`;
 
-export const runTitle = (name: string, { varied, seed }: RunResult): string =>
-  `${name}${varied ? ` with ${settingsNamed(varied)}` : ""} (simulated, seed ${seed})`;
+export const runTitle = (name: string, run: RunResult): string =>
+  `${name}${run.varied ? ` with ${settingsNamed(run.varied, [run])}` : ""} (simulated, seed ${run.seed})`;
 
 /** Returns the two requests of the site with the highest p99. */
 export function slowestRequests({ explanation }: RunResult): ExplainedRequest[] {

@@ -20,6 +20,7 @@ export interface Alert {
     | "outage"
     | "assumption"
     | "measure"
+    | "meaning"
     | "capacity"
     | "split"
     | "fastPath"
@@ -32,6 +33,7 @@ export interface Alert {
 /** These explain the result, and are no reason to doubt it. */
 const plainKinds: readonly Alert["kind"][] = [
   "assumption",
+  "meaning",
   "fastPath",
   "split",
   "borrowedCosts",

@@ -2,7 +2,7 @@
 import type { Asked } from "../../bench/sweep/plan-file.ts";
 import { median } from "../list.ts";
 import { assumptionsOf } from "../series/assumptions.ts";
-import { p50Measure, p99Measure, sitesDiffer, throughputMeasure } from "../series/measures.ts";
+import { p50Measure, p99Measure, sitesDiffer, throughputMeasure, waitMeasure } from "../series/measures.ts";
 import { briefPhrases } from "../series/phrases.ts";
 import type { Setting } from "../series/setting.ts";
 import { valueNamed } from "../series/spoken.ts";
@@ -48,6 +48,11 @@ export interface Answer {
 
 /** Up to this many panels get a table each. */
 const maxPanels = 3;
+
+const meaningOfWait: Alert = {
+  kind: "meaning",
+  text: "The wait is the highest latency of any request at a healthy site, which is one whose replica was not the target of the fault.",
+};
 
 export const sentencesIn = ({ parts }: Answer): Sentence[] => parts.flatMap(({ sentences }) => sentences);
 
@@ -100,6 +105,7 @@ export function answerTo(asked: Asked, setting: Setting, key: string | null): An
       ...(isUnranked
         ? [{ kind: "remedy", text: `To rank these runs, repeat them with ${rankingOf(setting.runs).flags}.` } as const]
         : []),
+      ...(metric.measure === waitMeasure ? [meaningOfWait] : []),
       ...doubtsAbout(setting, key, isAboutRates || addsRate, capacity !== null),
     ],
     headline: isSingle ? headlineOf(all[0]!) : [],

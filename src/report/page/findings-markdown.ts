@@ -7,7 +7,7 @@ import type { Source } from "../series/source.ts";
 import { gridOf } from "../tables/answer.ts";
 import { markdownTable } from "../tables/table.ts";
 import { inMarkdown } from "../text.ts";
-import { scenarioLines } from "./scenarios.ts";
+import { scenarioLines } from "../findings/scenarios.ts";
 import { headingOf, type Section } from "./sections.ts";
 
 /** Returns the text of `findings.md`, in the order of the page. Below a finding are the numbers that support it. */

@@ -11,7 +11,7 @@ import { type AnswerTable, gridOf } from "../tables/answer.ts";
 import { htmlOf } from "../tables/table.ts";
 import { plural } from "../text.ts";
 import { type Drawing, figureOf, fold, tableWithTitle } from "./parts.ts";
-import { scenarioLines } from "./scenarios.ts";
+import { scenarioLines } from "../findings/scenarios.ts";
 import type { Section } from "./sections.ts";
 
 export type Drawings = ReadonlyMap<string, Drawing>;

@@ -6,7 +6,8 @@ import { comparisonOf } from "./comparison.ts";
 
 /** Returns paragraphs. Commands are not wrapped, so that they can be copied. */
 export function predictionText(runs: readonly RunResult[]): string[] {
-  const comparison = comparisonOf(runs);
+  // Scripts read the table of a pipe, so its last row keeps its released name.
+  const comparison = comparisonOf(runs, process.stdout.isTTY ? undefined : "mean of sites");
   if (comparison === null) return [];
   const {
     cells: [headings, ...rows],

@@ -1,11 +1,17 @@
 /** States the assumptions that can decide a comparison. They stand beside every answer, and in every figure and caption. */
+import { harnessOptions } from "../../bench/plan/harness-options.ts";
+import { outageIn } from "../../bench/result/outage.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import { list } from "../findings/words.ts";
 import { distinct } from "../list.ts";
 import { number } from "../text.ts";
 import { unlikeOptionsIn } from "./unlike-options.ts";
 
-export const assumptionsOf = (runs: readonly RunResult[]): string[] => [...noBatching(runs), ...unequalOptions(runs)];
+export const assumptionsOf = (runs: readonly RunResult[]): string[] => [
+  ...noBatching(runs),
+  ...unequalOptions(runs),
+  ...switchedOff(runs),
+];
 
 /** A replica that takes one input at a time never has two requests to put into a batch. */
 export function noBatching(runs: readonly RunResult[]): string[] {
@@ -41,4 +47,17 @@ function unequalOptions(runs: readonly RunResult[]): string[] {
     ([who, own]) => `${who} ${own[0]!.titles.length > 1 ? "have" : "has"} ${list(own.map(({ setting }) => setting))}`,
   );
   return parts.length === 0 ? [] : [`The protocols' options differ: ${parts.join("; ")}.`];
+}
+
+/** A protocol that stopped serving may have an option against that, which no rival has and which therefore does not differ. */
+function switchedOff(runs: readonly RunResult[]): string[] {
+  return [...Map.groupBy(runs.filter(outageIn), ({ title }) => title)].flatMap(([title, own]) => {
+    const isOwn = (name: string): boolean =>
+      !Object.hasOwn(harnessOptions, name) &&
+      runs.every((run) => run.title === title || !Object.hasOwn(run.options, name));
+    const off = Object.keys(own[0]!.options).filter(
+      (name) => isOwn(name) && own.every(({ options }) => options[name] === false),
+    );
+    return off.length === 0 ? [] : `${title} stopped with ${list(off.map((name) => `${name}=false`))}.`;
+  });
 }

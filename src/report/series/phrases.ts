@@ -163,7 +163,7 @@ function network(runs: Runs, nameOf: (run: RunResult) => string): string[] {
 function hostOf(run: RunResult): string {
   if (run.simulated) return transportNames["sim"]!;
   // A figure's line may have no room for the share, but must not pass its throughput off as that of real machines.
-  return `${hadSlowCores(run) ? "slowed replicas" : "measured"} ${transportNames[run.transport] ?? run.transport}`;
+  return `${hadSlowCores(run) ? "slowed replicas" : "run"} ${transportNames[run.transport] ?? run.transport}`;
 }
 
 /** This looks the age up, because older results lack it. */

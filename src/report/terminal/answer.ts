@@ -14,7 +14,7 @@ import type { AnswerTable } from "../tables/answer.ts";
 import { lines } from "../text.ts";
 import { briefVerdict } from "./brief-verdict.ts";
 import { briefWarnings } from "./brief-warnings.ts";
-import { chosenFlags } from "./header.ts";
+import { chosenFlags, scenarioNotes } from "./header.ts";
 import { paragraph, type Said } from "./summary.ts";
 import { table } from "./table.ts";
 import { folded, type Form, prose, red, terminalWidth } from "./terminal.ts";
@@ -47,7 +47,7 @@ export const answerOfRun = (answers: readonly Answer[]): Said => {
   const sentences = answers.flatMap(sentencesIn);
   return {
     lines: [
-      ...alertsIn(answers, (kind) => [...opening, "borrowedCosts", "cores"].includes(kind), terminalWidth()),
+      ...alertsIn(answers, (kind) => [...opening, "meaning", "borrowedCosts", "cores"].includes(kind), terminalWidth()),
       ...sentences.map(({ text }) => wrapped(text, terminalWidth())),
     ],
     reasons: sentences.flatMap(({ standing }) => standing?.doubt?.reason ?? []),
@@ -82,6 +82,7 @@ export function answerScreen(result: ResultFile, form: Form = "brief"): string {
 
 /** Returns those lines of the header without which a table could mislead. */
 const termsOf = (runs: readonly RunResult[]): string[] => [
+  ...scenarioNotes(runs),
   ...chosenFlags(runs),
   ...[changedOptions, varyingTolerance, traitorNotes, routingNotes, execNotes].flatMap((notesOf) =>
     notesOf(namedByProtocol(runs)),

@@ -36,8 +36,10 @@ export const comparisonSummary = (
 ): string => {
   const [left, right] = [byPoint(a, differences), byPoint(b, differences)];
   const names = differences.find(({ name }) => name === "protocol") ?? { a: "A", b: "B" };
+  // The columns are named after the protocols if those differ.
+  const others = differences.filter(({ name }) => name !== "protocol");
   return [
-    ...(differences.length === 0 ? [] : [prose(differences.map(differenceText).join("; "))]),
+    ...(others.length === 0 ? [] : [prose(differences.map(differenceText).join("; "))]),
     ...points.map((point) =>
       pointText(point, [
         { name: names.a, runs: left.get(point.point)! },
@@ -84,6 +86,7 @@ const pointText = (comparison: PointComparison, sides: Sides): string => {
   ];
   const isLimited = sides.some(({ runs }) => runs.some(({ limit }) => limit));
   const below = [
+    "95 % is the confidence interval of the ratio; response is the latency at the client, and commit and execute are that at its replica",
     ...weaker.map(({ side, detail }) => `! ${side === "A" ? a : b} ${detail}`),
     ...explanations(metrics, [...sides[0].runs, ...sides[1].runs]),
     ...elections(sides),

@@ -2,6 +2,7 @@
  * Formats the lines above a table in the terminal: the conditions of its runs, and anything that makes them unequal.
  */
 import { roundTripsIn } from "../../bench/result/prediction.ts";
+import { scenarioLines } from "../findings/scenarios.ts";
 import { list } from "../findings/words.ts";
 import { distinct } from "../list.ts";
 import { changedOptions, namedByProtocol } from "../series/notes.ts";
@@ -33,6 +34,7 @@ export const header = (runs: readonly RunResult[], more: readonly string[] = [],
     ...lines(phrases, " · ", terminalWidth()),
     ...placementLines(runs.flatMap(placementOf)),
     ...(form === "verbose" ? newerTopologies(runs) : []),
+    ...scenarioNotes(runs),
     ...chosenFlags(runs),
     ...unstretched(runs),
     ...changedOptions(namedByProtocol(runs), form === "verbose"),
@@ -52,6 +54,9 @@ export const header = (runs: readonly RunResult[], more: readonly string[] = [],
   ];
   return all.map((line) => prose(line)).join("\n");
 };
+
+export const scenarioNotes = (runs: readonly RunResult[]): string[] =>
+  scenarioLines(runs).map(([name, line]) => `scenario ${name}: ${line}`);
 
 export const chosenFlags = (runs: readonly RunResult[]): string[] =>
   distinct(

@@ -105,13 +105,17 @@ const kneeText = (knee: Knee): string => {
   const { protocol, rateOpsPerSec: rate, responseP99Ms: p99, brokeAtOpsPerSec: brokeAt } = knee;
   if (rate === null) return `${protocol}: sustained none of the rates that were tried`;
   const latency = p99 === null ? "unknown" : `${figure(p99)} ms`;
-  const step = `${figure(rate)} ops/s (answered ${figure(knee.answeredOpsPerSec!)}, response p99 ${latency})`;
+  const step = `${figure(rate)} ops/s offered (${figure(knee.answeredOpsPerSec!)} ops/s answered, response p99 ${latency})`;
   if (brokeAt === null) return `${protocol}: sustained every rate that was tried, up to ${step}`;
   return `${protocol}: sustained ${step}, but not ${figure(brokeAt)} ops/s (${knee.broke})`;
 };
 
 const rules = (knees: readonly Knee[], runs: readonly RunResult[]): string[] => [
-  ...new Set(knees.map(({ rule }) => prose(`A rate is sustained if ${withPooled(rule, runs)}.`))),
+  ...new Set(
+    knees.map(({ rule }) =>
+      prose(`A rate is sustained if ${withPooled(rule, runs)}. "In time" means within the measured time.`),
+    ),
+  ),
 ];
 
 /** The texts of a knee are stored, and read the same on any topology. */

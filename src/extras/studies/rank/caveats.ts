@@ -1,13 +1,13 @@
 /** Says what the advice of a ranking does not cover. */
 import type { Plan } from "../../../bench/plan/planned.ts";
 import { hasSamplingBounds, metricNamed } from "../../../bench/result/metric.ts";
+import { oneRegionMs } from "../../../cluster/network/survey.ts";
 import { protocolSets } from "../../../hosts/plugins/protocol-sets.ts";
 import { list } from "../../../report/findings/words.ts";
 import { distinct } from "../../../report/list.ts";
 import { figure } from "../../../report/terminal/table.ts";
 import { quoted } from "../../../sdk/text/shell.ts";
 import { inList } from "./advice.ts";
-import { constants } from "./constants.ts";
 import type { Group } from "./groups.ts";
 import type { Ranking } from "./rank.ts";
 
@@ -34,7 +34,7 @@ function nearSites({ choice }: Ranking, advised: readonly Group[]): string[] {
   const neighbours = new Map<string, string>();
   for (const sites of advised.map(({ row }) => row.placement.toSorted()))
     for (const site of sites) {
-      const first = sites.find((other) => choice.roundTrip(site, other) <= constants.oneRegionMs)!;
+      const first = sites.find((other) => choice.roundTrip(site, other) <= oneRegionMs)!;
       if (first !== site) neighbours.set(site, first);
     }
   if (neighbours.size === 0) return [];

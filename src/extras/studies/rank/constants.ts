@@ -39,6 +39,4 @@ export const constants = {
   alike: negligible,
   /** An alternative is worth a sentence, and a closed form is reported as wrong, if a figure is this share lower. */
   clearly: 2 * notable,
-  /** Sites with a round trip of at most this many ms are probably in one data centre or region. */
-  oneRegionMs: 5,
 } as const;

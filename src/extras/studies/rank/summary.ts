@@ -44,7 +44,7 @@ export const rankSummary = (
   const notes = [
     ...abbreviations,
     ...(namesPlacement ? placementsIn(shown).map((sites, index) => `P${index + 1}: replicas at ${sites}`) : []),
-    ...(plan.typed.sites === undefined || (isBrief && !differOnlyInOrder(shown))
+    ...(plan.typed.sites === undefined || !differOnlyInOrder(shown)
       ? []
       : ["a protocol that forms a chain uses the replicas in the order shown"]),
     ...legend(shown, ranking),
@@ -56,7 +56,7 @@ export const rankSummary = (
       : []),
     ...(isBrief
       ? [
-          `${omitted === 0 ? "" : `--verbose shows ${plural(omitted, "more row")}; `}--json has commands that simulate the rows`,
+          `${omitted === 0 ? "" : `--verbose shows ${plural(omitted, "more row")}; `}--json has a command to run each row`,
         ]
       : []),
   ];
@@ -103,8 +103,8 @@ const heading = (plans: readonly Plan[], { results, placements }: Ranking): stri
       ? `${(clients ?? sites).length} sites`
       : (clients ?? sites.toSorted()).map(inList).join(", ");
   return [
-    `${topology!.name.replace(/@[^/]*$/, "")}${age ? ` (${ageText(age)})` : ""}`,
-    `${sizes.join(" or ")} · ${inPercent(conflict)} conflicts · ${reads === 0 ? "writes only" : `${inPercent(reads)} reads`}${load}`,
+    `topology ${topology!.name.replace(/@[^/]*$/, "")}${age ? ` (${ageText(age)})` : ""}`,
+    `${sizes.join(" or ")} · ${inPercent(conflict)} conflicts · ${reads === 0 ? "only writes" : `${inPercent(reads)} reads`}${load}`,
     ...(placements === null
       ? placementLines([{ replicas: sites.slice(0, replicas), spares: [], clients }])
       : [
