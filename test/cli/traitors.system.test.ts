@@ -20,9 +20,7 @@ sampled(test, ["sim", "tcp"])("%s: one traitor of four breaks nothing", async (t
   expect(checks).toMatchObject({ linearizable: true, ledger: true, converged: true, durable: true });
   expect(traitors).toMatchObject({ replicas: [3], tolerated: 1, tooMany: false, unexplainedDrop: null });
   expect(traitors.droppedMessages).toBeGreaterThan(0);
-  expect(stdout).toContain(
-    "pbft tolerates 1 Byzantine replica among 4; numbers of the Byzantine replicas, which are not checked: 3;",
-  );
+  expect(stdout).toContain("pbft tolerates 1 Byzantine replica among 4; Byzantine, and so not checked: replica 3;");
 });
 
 test("inproc: two liars of four are noticed, although the load only writes", async () => {

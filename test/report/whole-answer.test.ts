@@ -61,7 +61,7 @@ test.each([
       },
       { faults },
     ],
-    "Protocol A stopped with asks=false",
+    "Protocol A ran with asks=false",
     true,
   ],
   ["unequal defaults without an election", unequal(() => ({})), differ, false],

@@ -22,8 +22,11 @@ export function fastPathNotes(
       .map(([run]) => ({ name, run: run! }));
   });
   return [...Map.groupBy(found, ({ run }) => run.alwaysFast!.because)].map(([because, own]) => {
+    const names = own.map(({ name }) => name);
+    if (series.some(({ name, runs }) => names.includes(name) && runs.some(({ paths }) => paths?.slow)))
+      return `${names.join(", ")}: some runs were always on the fast path, because ${because}`;
     const remedy = remedyFor(own.map(({ run }) => run));
-    return `${own.map(({ name }) => name).join(", ")}: always on the fast path, because ${because}. To see the slow path, use ${remedy}`;
+    return `${names.join(", ")}: always on the fast path, because ${because}. To see the slow path, use ${remedy}`;
   });
 }
 

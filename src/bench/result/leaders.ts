@@ -40,7 +40,7 @@ export const tenuresOf = (run: RunResult): Tenure[] => {
 /** Returns the words before the site that was asked to lead: "leader at", or "first leader at" if another one followed. */
 export const leaderTitle = (runs: readonly Led[]): string => {
   const title = runs.some(hasOtherLeaders) ? "first leader" : "leader";
-  return runs.some(leadersRotate) ? `${title}s at one site after another, starting at` : `${title} at`;
+  return runs.some(leadersRotate) ? `each partition's ${title} at a different site, the first at` : `${title} at`;
 };
 
 /** Steps name replicas by number, so a site whose name does not show the number gets it: "S2", but "VA (2)". */

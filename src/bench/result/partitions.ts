@@ -52,14 +52,14 @@ export const partitionSettings = (run: RunResult): Record<string, number | boole
   return { partitions, spread: partitioning.spread, "manager-replicas": partitioning.managerReplicas };
 };
 
-/** Describes the partitions of these runs, as in "4 partitions on shared nodes" and "partition map on 3 replicas". */
+/** Describes the partitions of these runs, as in "4 partitions on shared nodes" and "key ranges assigned by a group of 3 replicas". */
 export const partitionTerms = (runs: readonly RunResult[]): string[] => {
   const several = runs.filter((run) => partitionCount(run) > 1).map((run) => run.partitioning!);
   if (several.length === 0) return [];
   const nodes = [...new Set(several.map(({ spread }) => (spread ? "separate" : "shared")))].join(" or ");
   return [
     `${span(runs.map(partitionCount))} partitions on ${nodes} nodes`,
-    `partition map on ${span(several.map(({ managerReplicas }) => managerReplicas))} replicas`,
+    `key ranges assigned by a group of ${span(several.map(({ managerReplicas }) => managerReplicas))} replicas`,
   ];
 };
 

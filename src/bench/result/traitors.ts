@@ -24,13 +24,15 @@ export const traitorNotes = (series: readonly NamedRuns[]): string[] =>
     const runs = all.filter(({ traitors }) => traitors !== undefined);
     if (runs.length === 0) return [];
     const tolerances = new Set(runs.toSorted((a, b) => a.replicas - b.replicas).map(toleranceOf));
-    const sets = new Set(runs.map(({ traitors }) => traitors!.replicas.join(", ") || "none"));
+    const sets = new Set(
+      runs.map(({ traitors }) => traitors!.replicas.map((id) => `replica ${id}`).join(", ") || "none"),
+    );
     const dropped = runs.reduce((sum, { traitors }) => sum + traitors!.droppedMessages, 0);
     const tolerance = `${name} tolerates ${[...tolerances].join(", ")}`;
     if (dropped === 0 && runs.every(({ traitors }) => traitors!.replicas.length === 0)) return [tolerance];
     const drops = `${dropped.toLocaleString("en-US")}${runs.length > 1 ? " in all runs" : ""}`;
     return [
-      `${tolerance}; numbers of the Byzantine replicas, which are not checked: ${[...sets].join(" or ")}; invalid messages dropped: ${drops}`,
+      `${tolerance}; Byzantine, and so not checked: ${[...sets].join(" or ")}; invalid messages dropped: ${drops}`,
     ];
   });
 

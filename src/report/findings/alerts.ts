@@ -64,7 +64,7 @@ export function doubtsAbout(setting: Setting, key: string | null, showsRate: boo
   const splits = isCapacity || runs.some(isShapedBySplits) ? splitNote(series) : [];
   const isBorrowed = runs.some(({ costs, limit }) => costs?.borrowed && (showsRate || limit?.by === "replica"));
   const borrowed =
-    "these CPU costs describe another implementation. To measure the implementations in paxbench, use sweep --plan capacity";
+    "these CPU costs describe another implementation, which paxbench list costs names. To measure the implementations in paxbench, use sweep --plan capacity";
   const alwaysFast = fastPathNotes(series, (run) => isTooSmallForSlowPath(run) && !run.alwaysFast!.unless.options);
   const isCompared = key !== null || series.length > 1;
   const cores = isCompared
@@ -83,7 +83,7 @@ export function doubtsAbout(setting: Setting, key: string | null, showsRate: boo
 }
 
 export function outages(points: readonly Point[]): Alert[] {
-  const kinds = ["until the run ended", "until the fault ended", "some healthy site throughout the fault"];
+  const kinds = ["until the run ended", "until the fault ended", "at least one healthy site while the fault lasted"];
   const kindOf = (outage: Outage | null) => outage && kinds[outage.isPartial ? 2 : +outage.recovered];
   return kinds.flatMap((kind) => {
     const found = affected(points, (run) => kindOf(outageIn(run)) === kind);

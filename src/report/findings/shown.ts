@@ -18,7 +18,11 @@ export function shownBy(runs: Runs, all = runs): string[] {
     ...states.map((own) => [own, stateClaim(own, replicasOf(own))] as const),
     ...histories.map((own) => [own, historyClaim(own[0]!, sizeOf(own))] as const),
   ];
-  return claims.flatMap(([own, claim]) => (claim === "" ? [] : `${capitalized(scopeOf(own, all) + claim)}.`));
+  return claims.flatMap(([own, claim]) => {
+    // After a sentence on some protocols, the next one would seem to be about the same ones.
+    const scope = scopeOf(own, all) || (states.length > 1 ? "in all runs, " : "");
+    return claim === "" ? [] : `${capitalized(scope + claim)}.`;
+  });
 }
 
 function scopeOf(some: Runs, all: Runs): string {

@@ -58,6 +58,8 @@ function switchedOff(runs: readonly RunResult[]): string[] {
     const off = Object.keys(own[0]!.options).filter(
       (name) => isOwn(name) && own.every(({ options }) => options[name] === false),
     );
-    return off.length === 0 ? [] : `${title} stopped with ${list(off.map((name) => `${name}=false`))}.`;
+    return off.length === 0
+      ? []
+      : `${title} ran with ${list(off.map((name) => `${name}=false`))}, and may behave differently with other settings.`;
   });
 }

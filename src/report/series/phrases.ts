@@ -171,7 +171,9 @@ const ageIn = ({ topology, distances }: RunResult) => (distances === undefined ?
 
 function datedTopology(run: RunResult): string {
   const age = ageIn(run);
-  return `the topology ${run.topology}${age === undefined ? "" : ` (${ageText({ year: age.year })})`}`;
+  const [name, clientSites] = run.topology!.split(/@(?=[^/@]*$)/);
+  const where = clientSites === undefined ? "" : `, clients at ${clientSites.replaceAll("+", ", ")}`;
+  return `the topology ${name}${age === undefined ? "" : ` (${ageText({ year: age.year })})`}${where}`;
 }
 
 export const newerTopologies = (runs: Runs): string[] =>

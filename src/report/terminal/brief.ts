@@ -113,8 +113,8 @@ const optionalColumns = (runs: Runs, fastRemark = ""): Column[] => {
   const commits = runs.some(({ transactions }) => transactions);
   return [
     ...apart.map((measure) => msColumn(axisOf(measure, runs).replace(", ms", ""), (run) => measure.of(run))),
-    commits && column("commits/s", (run) => run.transactions?.commitsPerSec, figure, marginCell),
-    commits && column("write commits/s", (run) => run.transactions?.writeCommitsPerSec, figure, marginCell),
+    commits && column("committed txn/s", (run) => run.transactions?.commitsPerSec, figure, marginCell),
+    commits && column("of those, writing", (run) => run.transactions?.writeCommitsPerSec, figure, marginCell),
     runs.some(({ paths }) => paths) && fastPathColumn((...cell) => medianCell(...cell) + fastRemark),
     runs.some(({ faults }) => faults) && msColumn(outage.axis.replace(", ms", ""), outage.of, marginCell),
     accidentColumn(runs),

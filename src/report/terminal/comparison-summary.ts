@@ -86,7 +86,7 @@ const pointText = (comparison: PointComparison, sides: Sides): string => {
   ];
   const isLimited = sides.some(({ runs }) => runs.some(({ limit }) => limit));
   const below = [
-    "95 % is the confidence interval of the ratio; response is the latency at the client, and commit and execute are that at its replica",
+    "95 % is the confidence interval of the ratio; response is the latency at the client, and commit and execute are the latencies at its replica",
     ...weaker.map(({ side, detail }) => `! ${side === "A" ? a : b} ${detail}`),
     ...explanations(metrics, [...sides[0].runs, ...sides[1].runs]),
     ...elections(sides),

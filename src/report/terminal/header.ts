@@ -30,7 +30,7 @@ export const header = (runs: readonly RunResult[], more: readonly string[] = [],
     ...(isBrief ? costs(runs) : [...arrivalsOf(runs), seedsOf(runs)]),
   ];
   const all = [
-    ...(isBrief ? [`${list(distinct(runs.map(({ title }) => title)))}: ${spokenWorkload(runs)}`] : []),
+    ...(isBrief ? [`${list(distinct(runs.map(({ title }) => title)))} with ${spokenWorkload(runs)}`] : []),
     ...lines(phrases, " · ", terminalWidth()),
     ...placementLines(runs.flatMap(placementOf)),
     ...(form === "verbose" ? newerTopologies(runs) : []),

@@ -165,7 +165,7 @@ const overview = (runs: Runs): string => {
 
 const keyOfOverview = (runs: Runs): string =>
   [
-    "response is the latency at the client, and commit and execute are that at its replica",
+    "response is the latency at the client, and commit and execute are the latencies at its replica",
     ...(runs.some(({ paths }) => paths) ? ["reqs/cmd is the median batch size"] : []),
     ...(runs.some(({ cpuMicrosPerOperation: cpu }) => cpu)
       ? ["CPU/op is for all replicas, and busiest for the busiest one"]

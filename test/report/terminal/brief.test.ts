@@ -96,7 +96,7 @@ describe("the verdict", () => {
     const registers = checked({ ledger: "unknown", exactlyOnce: "unknown", converged: "unknown", durable: "unknown" });
     expectTexts(
       verdict(run(0), run(1, registers)),
-      /^✓ In Protocol A, [^.]*twice\. The whole history was linearizable\.$/,
+      /^✓ In Protocol A, [^.]*twice\. In all runs, the whole history was linearizable\.$/,
     );
   });
 
