@@ -129,7 +129,7 @@ describe("what is damaged is told in one line: what, where, what is allowed", ()
     [
       "no histogram",
       (folder) => rmSync(join(folder, "histograms", "1-protocol-1-commit.hgrm")),
-      /histograms\/1-protocol-1-commit\.hgrm: missing, though runs\.1 names it; allowed: /,
+      /histograms\/1-protocol-1-commit\.hgrm: missing, though runs\.1 names it; name /,
     ],
     [
       "cut histogram",
@@ -142,7 +142,7 @@ describe("what is damaged is told in one line: what, where, what is allowed", ()
         rmSync(folder, { recursive: true });
         mkdirSync(folder);
       },
-      /^empty: has no result\.json; allowed: /,
+      /^empty: has no result\.json; name /,
     ],
   ])("%s", (name, damage, message) => {
     changed(name, damage);

@@ -17,7 +17,9 @@ const unequal = (changes: Partial<RunResult> = {}): RunResult[] => [
 ];
 
 test("the header names the protocols whose clients send to all replicas", () => {
-  expect(summary([run(0), run(1, { multicast: true })])).toMatch(/^clients of protocol-1 send to all replicas, /m);
+  expect(summary([run(0), run(1, { multicast: true })])).toMatch(
+    /^clients of protocol-1 send each request to all replicas/m,
+  );
   expect(summary([run(0), run(1)])).not.toContain("send to all");
 });
 

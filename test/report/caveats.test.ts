@@ -113,7 +113,7 @@ test("a simulated table is not headed Measured, and a live one without warnings 
   const live = sourceOf(resultOf(run(0, { simulated: false, transport: "tcp", nonDefault: {} })));
   expect(markdownOf(tablesOf(live)[0])).toMatch(/^## (?!.*simulated).*\n\n\|/);
   const mixed = ["sim", "tcp"].map((transport) => run(0, { simulated: transport === "sim", varied: { transport } }));
-  expect(tablesOf(sweepOf({ transport: ["sim", "tcp"] }, mixed))[0].title).toMatch(/^Results · partly simulated/);
+  expect(tablesOf(sweepOf({ transport: ["sim", "tcp"] }, mixed))[0].title).toMatch(/ · partly simulated/);
   expect(figuresOf(live).map(captionOf).join(" ")).not.toMatch(/simulated|Warning|non-default/);
 });
 

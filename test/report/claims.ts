@@ -134,7 +134,7 @@ function checkTable(
     );
     const numbers = cells.map((cell) => Number(cell.replaceAll(/[*~,]/g, "")));
     claim("cell", others.length === 0 && String(numbers) === String(expected.map((values) => printed(middle(values)))));
-    if (best) claim("mark", /^[*~]/.test(cells.at(-1)!) === (table!.cells.length > 2 && best.includes(title)));
+    if (best) claim("mark", /^[*~]/.test(cells.at(-1)) === (table!.cells.length > 2 && best.includes(title)));
   }
   for (const index of columns.keys()) {
     const starred = table!.cells.map((row) => row[index + 1]!).filter((cell) => cell.startsWith("*"));

@@ -47,7 +47,12 @@ const differ = "Protocol A has asks=true; Protocol B has asks=false";
 
 test.each([
   ["costs without batches", [serial, serial], "no batching, and receiving a message takes 25 µs", true],
-  ["costs with batches", Array(2).fill({ costs: { ...serial.costs, micros: { inputs: 0 } } }), "no batching", false],
+  [
+    "costs with batches",
+    [0, 8].map((inputs) => ({ costs: { ...serial.costs, micros: { inputs } } })),
+    "no batching",
+    false,
+  ],
   ["unequal defaults under faults", unequal(() => ({ faults })), differ, true],
   ["unequal defaults of a plug-in", unequal((asks) => asks && { plugin: true }), differ, true],
   ["an option that was set for one protocol", unequal((asks) => asks && { nonDefault: { asks } }), differ, true],

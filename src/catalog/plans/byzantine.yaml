@@ -1,5 +1,5 @@
 name: byzantine
-question: How much throughput does PBFT cost, also with replies before the commit ("tentative") or with signatures ("signed")?
+question: How much throughput does PBFT cost, also with tentative or signed messages?
 measure: throughput
 versus: [pbft, multipaxos]
 summary: "latency and throughput of MultiPaxos and PBFT, also with early replies or signatures; four replicas, simulated in a LAN"

@@ -4,7 +4,7 @@ figure: "text of Section 7.2"
 setup: "as in Figure 4, 10 closed-loop clients per site, all commands on one key: the smallest and the largest median of all sites"
 inferred:
   - "round trips are those that Figure 4 prints; VA-OR, VA-JP and OR-EU are not printed, see epaxos-fig4-5"
-  - "execution=hold: EPaxos executes whole components, and old commands go first, as in the paper"
+  - "execution=hold: EPaxos executes each cycle of dependencies as a whole, and old commands go first, as in the paper"
 differs:
   - "a client sends its next command after execution; the paper does not say whether it waits for commit or for execution"
 tolerance: { share: 0.1, why: "as for epaxos-fig4-5" }

@@ -5,7 +5,7 @@ setup: 3 replicas, an open loop of about 10,000 requests a second; one replica f
 inferred:
   - "the failure is silent, so every protocol detects it by a timeout, here of 1 s; the paper's timeouts are not known"
   - "the replicas share a LAN, and no commands conflict"
-  - "execution=hold: EPaxos executes whole components, and old commands go first, as in the paper"
+  - "execution=hold: EPaxos executes each cycle of dependencies as a whole, and old commands go first, as in the paper"
 differs:
   - "replies are counted, not commits, and work takes no CPU time"
   - "the replica is cut off from the others and returns after 4 s; its clients move to another replica"

@@ -6,12 +6,12 @@ setup: >-
   labelled
 inferred:
   - "round trips are those that the figure prints"
-  - "Mencius executes out of order, without conflicts; what the paper calls its commit is the response here"
-  - "how soon an idle Mencius replica announces its skips (skipDelay): where that matters, our result is a range from 5 ms to 1 s, and may agree at only one end"
-  - "execution=hold: EPaxos executes whole components, and old commands go first, as in the paper"
+  - "Mencius has no conflicts, and executes commands out of order; we compare its latency at the client with the paper's commit latency"
+  - "how soon an idle Mencius replica gives up its slots (skipDelay): where that matters, we run with 5 ms and with 1 s, and the range of the two results may agree at only one end"
+  - "execution=hold: EPaxos executes each cycle of dependencies as a whole, and old commands go first, as in the paper"
 differs:
   - "Generalized Paxos is not implemented"
-  - "Mencius imbalanced: EU has no clients, where the paper has half the rate; so its bar is left out"
+  - "Mencius imbalanced: EU has no clients, whereas the paper's send at half the rate there, so its bar is left out"
 tolerance: { share: 0.1, why: "the paper's own talk shows another run of this setup that is off by up to 25 ms; processing is not simulated" }
 unit: ms
 x: site

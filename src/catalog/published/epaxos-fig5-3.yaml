@@ -7,7 +7,7 @@ setup: >-
 inferred:
   - "CPU: what a message costs is not printed. Here it is the same for all protocols, which share their code in the paper: the sample values of A. Charapko's model for Paxos (costs even). Ratios depend on which share of the work is receiving messages, not on how fast the machine is"
   - "the speed of a slow replica is not printed. A simulated replica has one core, so beside two busy loops it gets a third of it (scenario leader-busy)"
-  - "execution=hold: EPaxos executes whole components, and old commands go first, as in the paper"
+  - "execution=hold: EPaxos executes each cycle of dependencies as a whole, and old commands go first, as in the paper"
 differs:
   - "closed loop with enough clients that no replica is idle"
   - "the costs do not include finding dependencies and ordering their graph"

@@ -6,9 +6,9 @@ setup: >-
   us-west-1; round trips as printed in Fig. 16, placement as in Fig. 17
 inferred:
   - "the mean is taken over the regions' own means, so fast regions do not weigh more for sending more requests"
-  - "how soon an idle Mencius replica announces its skips (skipDelay): where that matters, our result is a range from 5 ms to 1 s, and may agree at only one end"
+  - "how soon an idle Mencius replica gives up its slots (skipDelay): where that matters, we run with 5 ms and with 1 s, and the range of the two results may agree at only one end"
   - "the fixed fast quorum of SwiftPaxos is us-west-1, ap-south-1 and ap-northeast-1, as in quorum.conf of the authors' repository"
-  - "execution=hold: EPaxos executes whole components, as first published, without the pruning of EPaxos Revisited"
+  - "execution=hold: EPaxos executes each cycle of dependencies as a whole, as first published, without the pruning of EPaxos Revisited"
 differs:
   - "10 clients per region, not 100, except where they conflict: otherwise their number changes nothing in a simulator without CPU costs"
   - "FastPaxos+, CURP+ and GPaxos are not implemented"

@@ -8,7 +8,7 @@ setup: >-
 inferred:
   - "sequential: one client, which pauses between requests. Contention-free: all commands conflict, and come from one site"
   - "Mencius' four delays need an unlucky timing, so they count as an upper bound"
-  - "execution=hold: EPaxos executes whole components, as first published, without the pruning of EPaxos Revisited"
+  - "execution=hold: EPaxos executes each cycle of dependencies as a whole, as first published, without the pruning of EPaxos Revisited"
 differs:
   - "5 replicas with clients beside them; clients apart: 3 replicas, and no conflicts"
   - "EPaxos has no number for the general case; FastPaxos+, Generalized Paxos and CURP are not implemented"

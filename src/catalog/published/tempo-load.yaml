@@ -6,7 +6,7 @@ setup: >-
 inferred:
   - "the setup is that of the plotting code in fantoch, and the round trips are its measurements of 13 February 2021"
   - "the mean is taken over the sites' own means, so fast sites do not weigh more for sending more requests"
-  - "execution=hold: Atlas executes whole components, as first published, without the pruning of EPaxos Revisited"
+  - "execution=hold: Atlas executes each cycle of dependencies as a whole, as first published, without the pruning of EPaxos Revisited"
 differs:
   - "the higher loads are left out, because they measure the authors' machines"
   - "FPaxos is left out, because the plot does not name its leader, and Caesar is not implemented"

@@ -73,7 +73,7 @@ function silentSites(points: readonly Point[]): Finding[] {
 /** All causes of noise share a finding. The line about the bottleneck covers the warning about the generator. */
 function warnings(points: readonly Point[]): Finding[] {
   const all = runsAt(points).flatMap((run) => run.warnings.filter(({ rule }) => rule !== "generator"));
-  return [...Map.groupBy(all, ({ rule }) => (ruleNamed(rule).effect === "noise" ? "" : rule))].map(([rule, own]) => {
+  return [...Map.groupBy(all, ({ rule }) => (ruleNamed(rule).effect === "noise" ? "" : rule))].map(([, own]) => {
     const { count, runs, locations } = affected(points, (run) => run.warnings.some((one) => own.includes(one)))!;
     const [first, ...others] = [...Map.groupBy(own, (one) => one.rule).values()].map(([one]) => one!);
     const brief = withoutRule(first!);

@@ -45,12 +45,13 @@ export const ratesOf = (runs: readonly RunResult[]): Metric[] =>
     ? [throughput, commits]
     : [throughput];
 
+const onlyIf = (differ: boolean, measure: Measure): Measure => ({
+  ...measure,
+  of: (run) => (sitesDiffer(run) === differ ? measure.of(run) : null),
+});
+
 /** Where sites differ only their mean is ranked, and elsewhere only the pooled statistic. */
 function latency(noun: string, ofSites: Measure, pooled: Measure): Metric[] {
-  const onlyIf = (differ: boolean, measure: Measure): Measure => ({
-    ...measure,
-    of: (run) => (sitesDiffer(run) === differ ? measure.of(run) : null),
-  });
   return [
     { ...lowest(onlyIf(true, ofSites), `${noun} (${averaged([])})`), storedNoun: `${noun} (mean of sites)` },
     lowest(onlyIf(false, pooled), noun),

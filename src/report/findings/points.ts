@@ -93,7 +93,7 @@ export function withPanels(points: readonly Point[], word = "with"): string {
 }
 
 function prepositionOf(key: string): string {
-  if (key === "scenario") return "in";
+  if (key === "scenario") return "in scenario";
   return isInPercent(key) || key === "rate" ? "at" : "with";
 }
 

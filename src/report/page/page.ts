@@ -78,16 +78,17 @@ function foldedSections(sections: readonly Section[], drawings: Drawings): Html 
   return folds.length === 0 ? "" : fold("cases", "Figures and tables for each case of the sweep", folds);
 }
 
+/** The row of a single run would repeat its section's table. */
+const isShown = ({ name, rows }: Table): boolean => rows.length > (name === "runs" ? 1 : 0);
+
 function appendix(sources: readonly Source[], commands: readonly string[]): Html {
   const runs = allRuns(sources);
-  // The row of a single run would repeat its section's table.
-  const isShown = ({ name, rows }: Table): boolean => rows.length > (name === "runs" ? 1 : 0);
   const tables = withCaveats(namedRuns(runs), measuredTables(sources, runs.length <= runsShown)).filter(isShown);
   const origins = sources.map(
     (source) =>
       html`<li>${sourceName(source)}: ${plural(source.result.runs.length, "run")}${source.result.incomplete ? ", incomplete" : ""}</li>`,
   );
-  const subjects = list(tables.map(({ name }) => name.replaceAll("-", " ")));
+  const subjects = list(tables.map(({ name }) => (name === "runs" ? "results" : name.replaceAll("-", " "))));
   return html`${tables.length === 0 ? "" : fold("runs", `Details of each run: ${subjects}`, tables.map(tableWithTitle))}
 ${fold("conditions", "All conditions and options, and the machine", withFiles(conditionTable(runs)))}
 ${sources.length === 1 ? "" : fold("results", "The results in this report", html`<ul>${origins}</ul>`)}

@@ -63,7 +63,7 @@ export const figureStyle = `
 .figures { display: grid; grid-template-columns: repeat(2, minmax(0, 1fr)); gap: 0 2rem; margin-top: 1.2rem; }
 /* The titles, drawings and captions of a row line up. */
 .figures > * { grid-row: span 3; }
-.figures > figure { display: grid; grid-template: subgrid / minmax(0, 1fr); }
+.figures > figure:not(.answers + *) { display: grid; grid-template: subgrid / minmax(0, 1fr); }
 .chains { display: flex; flex-wrap: wrap; gap: .5rem 3rem; margin-bottom: .6rem; }
 .chains p { margin: .2rem 0; }
 .chains svg { max-width: none; }
@@ -114,7 +114,7 @@ body:has(.protocols input:not(:checked)) .all { display: inline; }
 }
 @media print {
   #protocols, .tip, .spot { display: none; }
-  .figures, .figures > figure { display: block; }
+  .figures { display: block; }
   details::details-content { content-visibility: visible; }
   figure h3 { font-size: 12px; }
   figure svg { zoom: .75; }

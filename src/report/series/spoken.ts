@@ -20,7 +20,7 @@ const wordings: Readonly<Record<string, string>> = {
   phase2Quorum: "phase-2 quorums of #",
   rate: "# ops/s offered",
   valueBytes: "# values",
-  scenario: "scenario #",
+  scenario: "#",
   topology: "the topology #",
   mix: "the mix #",
   "read-by": "# reads",

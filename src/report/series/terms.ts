@@ -22,12 +22,13 @@ export const unusualTerms = (runs: Runs): string[] => [
 const hasReads = ({ workload, latencyMs: { byOperation } }: RunResult): boolean =>
   Number(workload["reads"]) > 0 || (byOperation ? byOperation.read.count > 0 : workload["reads"] !== 0);
 
+const readNameOf = (run: RunResult): string => (run.exec ? "the nodes' own kind of read" : readNames[readByIn(run)]);
+
 /** A protocol that reads differently from the others is named. */
 function reads(all: Runs): string[] {
   const runs = all.filter(hasReads);
-  const nameOf = (run: RunResult): string => (run.exec ? "the nodes' own kind of read" : readNames[readByIn(run)]);
-  const usual = distinct(runs.filter(({ external, ownReads }) => !external && !ownReads).map(nameOf));
-  const byKind = [...Map.groupBy(runs, nameOf)];
+  const usual = distinct(runs.filter(({ external, ownReads }) => !external && !ownReads).map(readNameOf));
+  const byKind = [...Map.groupBy(runs, readNameOf)];
   const unusual = byKind
     .filter(([kind]) => !usual.includes(kind))
     .map(([kind, own]) => (byKind.length === 1 ? kind : `${kind} in ${list(distinct(own.map(({ title }) => title)))}`));
