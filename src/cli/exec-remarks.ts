@@ -3,15 +3,15 @@ import { second } from "../sdk/core/ids.ts";
 import type { Fault } from "../cluster/faults/scenario.ts";
 import type { FaultyRun } from "../hosts/exec/faults.ts";
 import { nodeName } from "../hosts/exec/node.ts";
-import type { Service } from "../hosts/exec/outcome.ts";
-import { enoughOperations } from "../hosts/exec/service-watch.ts";
+import type { NodesProgress } from "../hosts/exec/outcome.ts";
+import { enoughOperations } from "../hosts/exec/progress-watch.ts";
 
 export interface Evidence {
   readonly run: FaultyRun;
   /** This is the first fault as it was injected, with nodes in place of roles. */
   readonly fault: Fault | undefined;
-  readonly service: Service;
-  /** This is `Service.onlyOneServes` of a run without faults. */
+  readonly service: NodesProgress;
+  /** This is `NodesProgress.onlyOneServes` of a run without faults. */
   readonly followersRefuse: boolean;
 }
 

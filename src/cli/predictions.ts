@@ -5,7 +5,7 @@ import type { RunResult } from "../bench/result/result.ts";
 import type { Outcome } from "../bench/run/outcome.ts";
 import { type Measured, predict } from "../bench/run/predict.ts";
 import type { ResultFolder } from "../bench/run/result-folder.ts";
-import { Surveyed, topologyFile } from "../bench/run/surveyed.ts";
+import { MeasuredSites, topologyFile } from "../bench/run/measured-sites.ts";
 import { bar, type ProgressLine } from "./progress.ts";
 
 /** A folder has one topology file, so the first run's round trips stand for its repeats. */
@@ -19,13 +19,13 @@ export class Predictions {
     this.#folder = folder;
   }
 
-  finished(index: number, result: RunResult, { survey, chosenOptions }: Outcome): void {
+  finished(index: number, result: RunResult, { roundTrips, chosenOptions }: Outcome): void {
     const [plan, topology] = [this.#plan, relative(process.cwd(), join(this.#folder.path, topologyFile))];
-    const surveyed = new Surveyed(plan, survey!);
-    if (this.#runs.size === 0) this.#folder.write(topologyFile, surveyed.file);
+    const measuredSites = new MeasuredSites(plan, roundTrips!);
+    if (this.#runs.size === 0) this.#folder.write(topologyFile, measuredSites.file);
     const leader = result.leaders?.at(-1)?.site ?? result.leader;
     const chosen = chosenOptions?.[plan.sites.indexOf(leader)] ?? {};
-    this.#runs.set(index, { plan, result, surveyed, topology, leader, chosenOptions: chosen });
+    this.#runs.set(index, { plan, result, measuredSites, topology, leader, chosenOptions: chosen });
   }
 
   /** This comes after all runs, because a node may be on this machine, and the simulation would disturb it. */
@@ -40,5 +40,5 @@ export class Predictions {
 
 const moved = "its members, leader, quorum or clients were elsewhere than in the first run";
 
-const placesIn = ({ surveyed: { members, clients, isWide }, leader, chosenOptions }: Measured): string =>
+const placesIn = ({ measuredSites: { members, clients, isWide }, leader, chosenOptions }: Measured): string =>
   isWide ? JSON.stringify([members, clients, leader, chosenOptions]) : "";

@@ -16,7 +16,7 @@ import type { Predicted } from "../result/prediction.ts";
 import type { RunResult } from "../result/result.ts";
 import { runExperiment } from "./experiment.ts";
 import { type ExperimentHooks, RunFailure } from "./job.ts";
-import type { Surveyed } from "./surveyed.ts";
+import type { MeasuredSites } from "./measured-sites.ts";
 
 /** A simulation of this many requests, times the replicas, takes about a minute. */
 const mostWork = 10_000_000;
@@ -24,7 +24,7 @@ const mostWork = 10_000_000;
 export interface Measured {
   readonly plan: Plan;
   readonly result: RunResult;
-  readonly surveyed: Surveyed;
+  readonly measuredSites: MeasuredSites;
   /** The path of the file that has the round trips. */
   readonly topology: string;
   /** The site of the last leader, which may not be the one that the cluster began with. */
@@ -39,9 +39,9 @@ export async function predict(
   progress: ExperimentHooks["progress"],
   signal: AbortSignal,
 ): Promise<Predicted> {
-  const { plan, result, surveyed } = measured;
-  if (surveyed.gap !== null) return { noPrediction: surveyed.gap };
-  if (!surveyed.isWide) return {};
+  const { plan, result, measuredSites } = measured;
+  if (measuredSites.gap !== null) return { noPrediction: measuredSites.gap };
+  if (!measuredSites.isWide) return {};
   const flags = await flagsOf(measured);
   const ranking = rankCommand(flags);
   const without = (noPrediction: string, ...commands: string[]) => ({
@@ -63,7 +63,7 @@ export async function predict(
       return without("the simulation was interrupted", replay);
     if (results[0]!.violations.length > 0) return without("the simulation failed a check", replay);
     const sites = results[0]!.sites
-      .filter(({ site }) => surveyed.clients.includes(site))
+      .filter(({ site }) => measuredSites.clients.includes(site))
       .map(({ site, latencyMs: { response } }) => ({ site, latencyMs: { response } }));
     return { prediction: { replay, sites }, nextCommands: [ranking, `${replay} --explain`] };
   } catch (error) {
@@ -74,7 +74,7 @@ export async function predict(
 }
 
 /** The cluster file's settings become flags, and so does what the cluster has chosen since it started. */
-async function flagsOf({ plan, surveyed, topology, leader, chosenOptions }: Measured): Promise<RunFlags> {
+async function flagsOf({ plan, measuredSites, topology, leader, chosenOptions }: Measured): Promise<RunFlags> {
   const { typed, cluster, protocols, untilSteady } = plan;
   const [{ url, name, options }, { batch, split, durability }] = [protocols[0]!, cluster!.config];
   const defaults = defaultsOf(await loadProtocol(url));
@@ -86,7 +86,7 @@ async function flagsOf({ plan, surveyed, topology, leader, chosenOptions }: Meas
     protocol: [isBuiltIn(url) ? name : fileURLToPath(url)],
     transport: "sim",
     topology,
-    ...(surveyed.members.includes(leader) && { leader }),
+    ...(measuredSites.members.includes(leader) && { leader }),
     durability,
     ...(!untilSteady && { warmup: typed.warmup }),
     duration: typed.duration,

@@ -23,7 +23,7 @@ import { transactionResultOf } from "../result/transactions.ts";
 import { warningsOf } from "../result/warnings.ts";
 import { healthySites } from "./healthy-sites.ts";
 import type { Outcome } from "./outcome.ts";
-import { Surveyed } from "./surveyed.ts";
+import { MeasuredSites } from "./measured-sites.ts";
 import { leadersOf, partitionsOf } from "./partitions.ts";
 import { optionsOf, termsOf } from "./terms.ts";
 import { verdictsOf } from "./verdicts.ts";
@@ -33,8 +33,8 @@ import { isOwnFile } from "../plan/catalog.ts";
 import { ageOf } from "../result/topology-age.ts";
 
 export const resultOf = (planned: Plan, run: PlannedRun, outcome: Outcome, given: Environment): RunResult => {
-  const surveyed = outcome.survey && new Surveyed(planned, outcome.survey);
-  const plan = surveyed ? { ...planned, sites: surveyed.distances.sites } : planned;
+  const measuredSites = outcome.roundTrips && new MeasuredSites(planned, outcome.roundTrips);
+  const plan = measuredSites ? { ...planned, sites: measuredSites.distances.sites } : planned;
   const isUnsynced = (outcome.durability ?? given.durability) === "fsync" && outcome.inMemory === true;
   const environment = environmentOf(plan, run, outcome, given, isUnsynced);
   const times = timesOf(plan, run, outcome);
@@ -45,7 +45,7 @@ export const resultOf = (planned: Plan, run: PlannedRun, outcome: Outcome, given
     ...conditionsOf(plan, run, outcome, environment),
     ...times,
     ...clients,
-    ...(surveyed && placesOf(surveyed, clients.sites)),
+    ...(measuredSites && placesOf(measuredSites, clients.sites)),
     ...replicasOf(plan, outcome),
     faults,
     ...resourcesOf(plan, outcome),
@@ -305,10 +305,10 @@ const namedSitesOf = (plan: Plan): Pick<RunResult, "replicaSites" | "clientSites
   };
 };
 
-const placesOf = (surveyed: Surveyed, sites: readonly SiteResult[]) => ({
-  distances: surveyed.distances,
-  ...(surveyed.areClientsPlaced && { clientSites: surveyed.clients }),
-  sites: sites.map((one) => ({ ...one, floorMs: surveyed.floorMsAt(one.site) })),
+const placesOf = (measuredSites: MeasuredSites, sites: readonly SiteResult[]) => ({
+  distances: measuredSites.distances,
+  ...(measuredSites.areClientsPlaced && { clientSites: measuredSites.clients }),
+  sites: sites.map((one) => ({ ...one, floorMs: measuredSites.floorMsAt(one.site) })),
 });
 
 const stepsOf = ({ scenario, typed }: Plan): Pick<RunResult, "steps"> =>

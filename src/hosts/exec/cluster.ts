@@ -17,7 +17,7 @@ import { Network, type Endpoint } from "./network.ts";
 import { ExecNode, tickInterval, type NodeHost } from "./node.ts";
 import { Numbering } from "./numbering.ts";
 import { Readiness } from "./readiness.ts";
-import { ServiceWatch } from "./service-watch.ts";
+import { ProgressWatch } from "./progress-watch.ts";
 import { answer, createService, serviceNames } from "./services.ts";
 
 export interface ExecSetup {
@@ -38,7 +38,7 @@ export class ExecCluster implements Cluster, Machines, NodeHost, CallHost {
   /** When the measured window began. */
   measuredFrom: Micros = 0;
   /** See `ExecSetup.healedAfter`. */
-  readonly watches: Partial<Record<Phase, ServiceWatch>> = {};
+  readonly watches: Partial<Record<Phase, ProgressWatch>> = {};
   readonly #healedAfter: Micros | undefined;
   readonly #settings: RunSettings;
   readonly #listener: ClusterListener;
@@ -106,7 +106,7 @@ export class ExecCluster implements Cluster, Machines, NodeHost, CallHost {
     const now = this.#runtime.clock();
     if (entered === phase.measure) this.#network.beginMeasuring((this.measuredFrom = now));
     if (entered === phase.drain) this.#network.endMeasuring(now);
-    this.#watchService(entered, now);
+    this.#watchProgress(entered, now);
     this.#runtime.enter(entered);
     for (const node of this.nodes) {
       const { replica } = node;
@@ -265,13 +265,13 @@ export class ExecCluster implements Cluster, Machines, NodeHost, CallHost {
     this.#listener.reported(leader, { type: "led", ballot: ++guess.changes });
   }
 
-  #watchService(entered: Phase, now: Micros): void {
+  #watchProgress(entered: Phase, now: Micros): void {
     if (this.#healedAfter === undefined) return;
     const clients = this.replicas * this.#settings.clientsPerSite;
     if (entered === phase.warmUp && this.#settings.warmup > 0)
-      this.watches[entered] = new ServiceWatch(this, { from: now, length: 0, clients });
+      this.watches[entered] = new ProgressWatch(this, { from: now, length: 0, clients });
     if (entered === phase.measure)
-      this.watches[entered] = new ServiceWatch(this, {
+      this.watches[entered] = new ProgressWatch(this, {
         from: now + this.#healedAfter,
         length: 700 * millisecond,
         clients,

@@ -15,7 +15,7 @@ export interface FaultyRun {
   readonly losesNodes: boolean;
   /** The workload uses this many keys, unless the user has set them. */
   readonly keys?: number;
-  /** If this is true, the times of the steps count from when the nodes have served enough; see service-watch.ts. */
+  /** If this is true, the times of the steps count from when the nodes have served enough; see progress-watch.ts. */
   readonly warmsUp?: boolean;
   /** If this is true, the nodes that the first fault spares should serve while it lasts. Drawn faults overlap, or are too short. */
   readonly expectsMajority?: boolean;

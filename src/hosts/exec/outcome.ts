@@ -10,7 +10,7 @@ export interface NodeLogs {
 }
 
 /** This says how the nodes have served in a run of `fuzz` or `test`. */
-export interface Service {
+export interface NodesProgress {
   /** These nodes were asked for a write after the first fault, which succeeded before the next heal or restart. */
   readonly writersInFault: readonly ReplicaId[];
   /** See `ExecSetup.healedAfter`. This is true if replies came after that time. */
@@ -25,7 +25,7 @@ export interface Service {
   readonly onlyOneServes: boolean;
 }
 
-export interface NodesOutcome extends NodeLogs, Service {
+export interface NodesOutcome extends NodeLogs, NodesProgress {
   /** This names a file that some node has left in its folder, if there is one. */
   readonly file: string | null;
   /** This has the messages around a violation of linearizability, if there is one. */

@@ -1,7 +1,7 @@
 /** Says what the advice of a ranking does not cover. */
 import type { Plan } from "../../../bench/plan/planned.ts";
 import { hasSamplingBounds, metricNamed } from "../../../bench/result/metric.ts";
-import { oneRegionMs } from "../../../cluster/network/survey.ts";
+import { oneRegionMs } from "../../../cluster/network/round-trips.ts";
 import { protocolSets } from "../../../hosts/plugins/protocol-sets.ts";
 import { list } from "../../../report/findings/words.ts";
 import { distinct } from "../../../report/list.ts";

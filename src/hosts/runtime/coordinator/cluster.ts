@@ -13,7 +13,7 @@ import type { Phase } from "../node/phase.ts";
 import type { Report } from "../node/reports.ts";
 import type { Speed } from "../node/slow-core.ts";
 import type { LinkCondition } from "../../../cluster/network/condition.ts";
-import type { Survey } from "../../../cluster/network/survey.ts";
+import type { RoundTrips } from "../../../cluster/network/round-trips.ts";
 
 /** Lets the coordinator control the nodes of a run. They are numbered as in hosts/runtime/nodes.ts. */
 export interface Cluster {
@@ -26,7 +26,7 @@ export interface Cluster {
   /** The processes of its nodes, if other clusters may have processes at the same time. */
   readonly pids?: readonly number[];
   /** A running cluster measures its round trips before the load starts, and tells the loads where they are. */
-  survey?(): Promise<Survey | undefined>;
+  measureRoundTrips?(): Promise<RoundTrips | undefined>;
   enter(phase: Phase): void;
   /**
    * Sets the conditions of a node's outgoing links. When a cut ends, both ends see the link go down and up again before

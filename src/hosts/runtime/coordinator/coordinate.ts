@@ -144,7 +144,7 @@ class Coordinator implements ClusterListener {
     }, progressInterval);
     this.#signal?.addEventListener("abort", notify);
     try {
-      const survey = await this.#start();
+      const roundTrips = await this.#start();
       const window = await this.#applyLoad();
       await this.#drain();
       this.#clock.suspension.stop();
@@ -157,7 +157,7 @@ class Coordinator implements ClusterListener {
         ...this.#outcome(window, interrupted),
         executedCommands: executedCommands!,
         executedInMoreGroups,
-        survey,
+        roundTrips,
         chosenOptions: this.#groups[0]!.chosenOptions,
       };
     } finally {
@@ -172,15 +172,15 @@ class Coordinator implements ClusterListener {
 
   // --- The phases. ---
 
-  async #start(): Promise<RunOutcome["survey"]> {
+  async #start(): Promise<RunOutcome["roundTrips"]> {
     await this.#untilAll(nodesIn(this.#settings), this.#loaded, "load its modules");
-    const survey = await this.#cluster.survey?.();
+    const roundTrips = await this.#cluster.measureRoundTrips?.();
     // Starting changes V8's options, after which the other clusters could not load from the compile cache.
     await this.#hooks.slices?.next(phase.start);
     this.#cluster.enter(phase.start);
     await this.#untilAll(this.#layout.nodes, this.#started, "start");
     for (const { members } of this.#groups) members.begin();
-    return survey;
+    return roundTrips;
   }
 
   async #applyLoad(): Promise<MeasuredWindow> {

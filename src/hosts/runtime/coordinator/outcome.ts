@@ -12,7 +12,7 @@ import type { Elected } from "../../../cluster/measure/leaders.ts";
 import type { Recorder } from "../../../cluster/measure/recorder.ts";
 import type { WarmedUp } from "../../../cluster/measure/steady.ts";
 import type { IoUsage, MachineUsage, Usage } from "../../../cluster/measure/usage.ts";
-import type { Survey } from "../../../cluster/network/survey.ts";
+import type { RoundTrips } from "../../../cluster/network/round-trips.ts";
 import type { WorkDone } from "../../../cluster/measure/work.ts";
 import type { ReplicaState } from "../node/request-stats.ts";
 import type { LiveFaultsOutcome } from "./live-faults.ts";
@@ -82,7 +82,7 @@ export interface RunOutcome extends Evidence {
   readonly suspended?: Micros;
   readonly io?: IoUsage;
   /** Only a run on a running cluster has this. */
-  readonly survey?: Survey | undefined;
+  readonly roundTrips?: RoundTrips | undefined;
   /** `Replica.chosenOptions` of each replica of the first group, at the end of the run. */
   readonly chosenOptions?: readonly (Status | undefined)[];
   /** The nodes with members that were down at the end. What they lack is not checked. */

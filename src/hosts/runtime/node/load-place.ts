@@ -1,6 +1,6 @@
 /** Says which of a run's clients a load generator holds, and where they are. */
 import type { LoadPlan } from "../../../cluster/client/load-host.ts";
-import { sitesWith } from "../../../cluster/network/survey.ts";
+import { sitesWith } from "../../../cluster/network/round-trips.ts";
 import { nearestTo, sitesOf, type RunSettings } from "./settings.ts";
 
 export function placeOf(generator: number, settings: RunSettings): Pick<LoadPlan, "sites" | "nearest" | "share"> {

@@ -6,7 +6,7 @@ import { noReplicas, type ReplicaId, type ReplicaSet } from "../../../sdk/core/i
 import { Layout } from "../../../cluster/group/layout.ts";
 import type { GroupSpec, Placement } from "../../../cluster/group/spec.ts";
 import { nearestFirst, type Topology } from "../../../cluster/network/topology.ts";
-import type { LoadSite } from "../../../cluster/network/survey.ts";
+import type { LoadSite } from "../../../cluster/network/round-trips.ts";
 import type { FaultPlan } from "../../../cluster/faults/scenario.ts";
 import type { NodeKeys } from "./keys.ts";
 

@@ -38,7 +38,7 @@ export type NodeReport =
   | Report
   | { readonly type: "progressed"; readonly completed: number }
   | { readonly type: "alive" }
-  /** The round trip in ms to each node that has answered a probe. */
+  /** The round trip in ms to each node that has answered. */
   | { readonly type: "probed"; readonly trips: ReadonlyMap<number, number> }
   /** The node is about to exit, because it cannot write its journal. */
   | { readonly type: "stopped"; readonly reason: string }

@@ -30,7 +30,7 @@ import { compilesEarly, tuneCompiler } from "../tuning/v8.ts";
 import { addressesOf, coordinatorNode, operatorNode, shapeOf, type ClusterConfig } from "./config.ts";
 import { decodeControl, encodeReport, type NodeReport, type ProcessControl } from "./control.ts";
 import { KeepAlive, silenceLimit } from "./keep-alive.ts";
-import { Prober } from "./prober.ts";
+import { RoundTripMeter } from "./round-trip-meter.ts";
 import { storedOptionsOf } from "./stored-options.ts";
 
 /** A node waits this many ms for its peers before it starts without them. */
@@ -42,7 +42,7 @@ export class ProcessRuntime implements NodeRuntime, EndpointListener {
   now: Micros = 0;
   readonly endpoint: Endpoint;
   readonly #clock = new NodeClock();
-  readonly #prober: Prober;
+  readonly #roundTripMeter: RoundTripMeter;
   readonly #config: ClusterConfig;
   readonly #self: number;
   readonly #coordinator: number;
@@ -112,7 +112,7 @@ export class ProcessRuntime implements NodeRuntime, EndpointListener {
       { self, addresses: addressesOf(config), replicas: replicas.length, fingerprint, stored, secure, crypto },
       this,
     );
-    this.#prober = new Prober(this.endpoint, self);
+    this.#roundTripMeter = new RoundTripMeter(this.endpoint, self);
   }
 
   /** The settings of the attached run, or null before the first. */
@@ -231,13 +231,13 @@ export class ProcessRuntime implements NodeRuntime, EndpointListener {
     if (node > this.#operator && !up) this.#role?.onGatewayMessage?.(node, null);
     if (node >= this.#operator) return;
     this.#missed.delete(node);
-    this.#prober.forget(node);
+    this.#roundTripMeter.forget(node);
     this.#shaping?.clear(node); // A new connection must not carry what was sent while there was none.
     this.turn(() => this.#role?.linked?.(node, up));
   }
 
   received(node: number, bytes: Uint8Array, start: number, end: number): void {
-    if (start === end && node < this.#coordinator) return this.#prober.onProbe(node);
+    if (start === end && node < this.#coordinator) return this.#roundTripMeter.onPing(node);
     if (this.#waiting !== null && node !== this.#coordinator) return this.#keepFrame(node, bytes, start, end);
     // The process may have been stopped since its turn began, and a lease may have expired. No input may be newer than
     // `now`.
@@ -260,7 +260,7 @@ export class ProcessRuntime implements NodeRuntime, EndpointListener {
     // Without an attach on this connection the node has no settings, or those of an earlier run.
     if (!this.#attached) return;
     if (message.type === "enter") this.#enter(message.phase);
-    else if (message.type === "probe") void this.#probe(message.peers);
+    else if (message.type === "probe") void this.#measureRoundTrips(message.peers);
     else if (message.type === "freeze") setImmediate(this.#freeze);
     else if (message.type === "thaw") this.#thaw(message.skipped, message.length);
     else if (message.type === "speed") this.withRole((role) => this.#setSpeed(message, role));
@@ -306,9 +306,9 @@ export class ProcessRuntime implements NodeRuntime, EndpointListener {
     for (const report of this.#early.splice(0)) this.frames(this.#coordinator).push(report, report.length);
   }
 
-  async #probe(peers: readonly number[]): Promise<void> {
+  async #measureRoundTrips(peers: readonly number[]): Promise<void> {
     const run = this.#settings;
-    const trips = await this.#prober.measure(peers);
+    const trips = await this.#roundTripMeter.measure(peers);
     if (run === this.#settings) this.#send({ type: "probed", trips });
   }
 

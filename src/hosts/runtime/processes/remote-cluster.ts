@@ -19,17 +19,17 @@ import { phase, type Phase } from "../node/phase.ts";
 import { sitesOf, type RunSettings } from "../node/settings.ts";
 import { fullSpeed, type Speed } from "../node/slow-core.ts";
 import type { LinkCondition } from "../../../cluster/network/condition.ts";
-import { type LoadSite, type Survey, surveyOf } from "../../../cluster/network/survey.ts";
+import { type LoadSite, type RoundTrips, roundTripsOf } from "../../../cluster/network/round-trips.ts";
 import { nodeName } from "../nodes.ts";
 import { addressesOf, coordinatorNode, type ClusterConfig } from "./config.ts";
 import { decodeReport, encodeControl, type ProcessControl } from "./control.ts";
 import { KeepAlive, silenceLimit } from "./keep-alive.ts";
-import { probeLimit } from "./prober.ts";
+import { roundTripLimit } from "./round-trip-meter.ts";
 import { storedOptionsOf } from "./stored-options.ts";
 
 /** Running nodes get this many ms to accept a run, because the previous run may still be detaching. */
 const attachTimeout = 10_000;
-/** The order to probe and its answer may take this many ms on their way. */
+/** The order to measure round trips and its answer may take this many ms on their way. */
 const farthestNode = 700;
 
 export class RemoteCluster implements Cluster, EndpointListener {
@@ -56,7 +56,7 @@ export class RemoteCluster implements Cluster, EndpointListener {
   /** This holds the reason of each node that has announced its exit. */
   readonly #stopped = new Map<number, string>();
   /** The round trips that each node has measured. */
-  readonly #probed = new Map<number, ReadonlyMap<number, number>>();
+  readonly #roundTrips = new Map<number, ReadonlyMap<number, number>>();
   #loadSites: readonly LoadSite[] | null = null;
   readonly #joining: NodeJS.Timeout;
   /** This is null for nodes on this machine, because their connections close when they end. */
@@ -98,7 +98,7 @@ export class RemoteCluster implements Cluster, EndpointListener {
   }
 
   /** With partitions on nodes of their own, those of the first stand for the sites. */
-  async survey(): Promise<Survey | undefined> {
+  async measureRoundTrips(): Promise<RoundTrips | undefined> {
     const { shared, replicas, loads } = this.#settings;
     if (shared === null) return undefined;
     const nodes = Array.from({ length: replicas + loads }, (_, at) =>
@@ -107,17 +107,17 @@ export class RemoteCluster implements Cluster, EndpointListener {
     const running = nodes.filter((node) => !this.#finished.has(node));
     for (const node of running)
       this.#send(node, { type: "probe", peers: running.filter((peer) => peer < Math.min(node, replicas)) });
-    for (let waited = 0; waited < probeLimit + farthestNode && this.#probed.size < running.length; waited += 20)
+    for (let waited = 0; waited < roundTripLimit + farthestNode && this.#roundTrips.size < running.length; waited += 20)
       await sleep(20);
     const members = membersOf(this.#members.get(0)?.members ?? firstReplicas(sitesOf(this.#settings)));
-    const survey = surveyOf(
+    const roundTrips = roundTripsOf(
       { replicas, loads },
       members,
-      (from, to) => this.#probed.get(nodes[from]!)?.get(to) ?? null,
+      (from, to) => this.#roundTrips.get(nodes[from]!)?.get(to) ?? null,
     );
-    this.#loadSites = survey.loads;
-    if (survey.loads !== null) for (const node of nodes.slice(replicas)) this.#attach(node);
-    return survey;
+    this.#loadSites = roundTrips.loads;
+    if (roundTrips.loads !== null) for (const node of nodes.slice(replicas)) this.#attach(node);
+    return roundTrips;
   }
 
   enter(entered: Phase): void {
@@ -215,7 +215,7 @@ export class RemoteCluster implements Cluster, EndpointListener {
       this.#completed[node] = report.completed;
       return;
     }
-    if (report.type === "probed") return void this.#probed.set(node, report.trips);
+    if (report.type === "probed") return void this.#roundTrips.set(node, report.trips);
     if (report.type === "stopped") return void this.#stopped.set(node, `stopped: ${report.reason}`);
     if (report.type === "declined") return this.listener.failed(this.#nameOf(node), new UsageError(report.reason));
     if (report.type === "replica" || report.type === "clients") this.finished(node);

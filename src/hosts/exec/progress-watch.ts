@@ -25,7 +25,7 @@ export interface WatchPlan {
   readonly length: Micros;
 }
 
-export class ServiceWatch {
+export class ProgressWatch {
   hasServed = false;
   hasServedEnough = false;
   /** A write has succeeded, perhaps before `from`. The history cannot say so, because the final sample writes too. */

@@ -2,7 +2,7 @@
 import type { ReplicaId } from "../../sdk/core/ids.ts";
 
 /** The sites of the replicas come first, spares included. Each further one belongs to a load generator. */
-export interface Survey {
+export interface RoundTrips {
   /** The round trips between the sites in ms. It is null where none was measured. */
   readonly rttMs: readonly (readonly (number | null)[])[];
   /** The replicas that were members when the run began. */
@@ -33,11 +33,11 @@ const isAboutAsNear = (ms: number, shortest: number): boolean =>
   ms - shortest <= Math.max(oneRegionMs, noise * shortest);
 
 /** `trip` gives the round trip from a replica or a generator to a replica, or null. Generators follow the replicas in its numbers. */
-export function surveyOf(
+export function roundTripsOf(
   counts: { readonly replicas: number; readonly loads: number },
   members: readonly ReplicaId[],
   trip: (from: number, to: ReplicaId) => number | null,
-): Survey {
+): RoundTrips {
   const replicas = [...Array(counts.replicas).keys()];
   const between = (a: number, b: number): number | null =>
     a === b ? 0 : Math.min(a, b) < counts.replicas ? trip(Math.max(a, b), Math.min(a, b)) : null;

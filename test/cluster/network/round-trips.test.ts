@@ -1,8 +1,8 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { Surveyed } from "../../../src/bench/run/surveyed.ts";
+import { MeasuredSites } from "../../../src/bench/run/measured-sites.ts";
 import { globalIndexOf } from "../../../src/cluster/client/load-host.ts";
-import { surveyOf } from "../../../src/cluster/network/survey.ts";
+import { roundTripsOf } from "../../../src/cluster/network/round-trips.ts";
 import { placeOf } from "../../../src/hosts/runtime/node/load-place.ts";
 
 /** The nodes are on a line, at so many ms. A node at NaN answers no probe. */
@@ -12,7 +12,7 @@ const onLine = (replicas: number[], loads: number[], members = [...replicas.keys
     const ms = Math.abs(places[from]! - places[to]!);
     return Number.isNaN(ms) ? null : ms;
   };
-  return surveyOf({ replicas: replicas.length, loads: loads.length }, members, trip);
+  return roundTripsOf({ replicas: replicas.length, loads: loads.length }, members, trip);
 };
 
 test("in a LAN the clients stay spread, also beside a distant spare", () => {
@@ -43,7 +43,7 @@ test.each([
   ],
 ])("the clients of one data centre stay spread if a generator's round trips are %j", (...rows) => {
   const trip = (from: number, to: number) => rows[from - 3]?.[to] ?? 0.3;
-  expect(surveyOf({ replicas: 3, loads: rows.length }, [0, 1, 2], trip).loads).toBeNull();
+  expect(roundTripsOf({ replicas: 3, loads: rows.length }, [0, 1, 2], trip).loads).toBeNull();
 });
 
 test.each([
@@ -63,7 +63,7 @@ test.each([
 
 test("in the topology file, each site of a generator is nearest to the replica that it has asked", () => {
   const plan = { sites: ["A", "B", "C"], replicas: 3, cluster: { config: { name: "three" } } };
-  const { distances, file } = new Surveyed(plan, onLine([0, 1, 100], [-30]));
+  const { distances, file } = new MeasuredSites(plan, onLine([0, 1, 100], [-30]));
   const { clients, rttMs } = JSON.parse(file);
   expect(clients).toEqual(["load-0-to-0", "load-0-to-1"]);
   expect(rttMs.slice(3)).toEqual([
@@ -87,7 +87,7 @@ test("a silent replica leaves a gap, and a silent generator cannot be placed", (
 
 test("the topology file has the members and the clients, but no spare", () => {
   const plan = { sites: ["1", "2", "3", "4"], replicas: 3, cluster: { config: { name: "four" } } };
-  const { distances, file } = new Surveyed(plan, onLine([0, 50, 100, 30], [30], [0, 2, 3]));
+  const { distances, file } = new MeasuredSites(plan, onLine([0, 50, 100, 30], [30], [0, 2, 3]));
   expect(distances).toMatchObject({ sites: plan.sites, members: ["1", "3", "4"] });
   expect(JSON.parse(file)).toMatchObject({
     sites: ["1", "3", "4"],

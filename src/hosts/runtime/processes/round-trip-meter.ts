@@ -1,18 +1,18 @@
 /**
- * Measures the round trips on a node's connections to the nodes with lower numbers. A probe is an empty frame, which no
+ * Measures the round trips on a node's connections to the nodes with lower numbers. A ping is an empty frame, which no
  * message is. The node with the lower number sends it back, so neither its replica nor its clients see one.
  */
 import type { Endpoint } from "../../transport/tcp/endpoint.ts";
 
-/** Each peer gets this many probes, this many ms apart, so that one pause of a process does not delay them all. */
-const [probes, interval] = [8, 60];
+/** Each peer gets this many pings, this many ms apart, so that one pause of a process does not delay them all. */
+const [pings, interval] = [8, 60];
 /** A peer that has not answered within this many ms leaves a gap. */
-export const probeLimit = 1500;
+export const roundTripLimit = 1500;
 
-export class Prober {
+export class RoundTripMeter {
   readonly #endpoint: Pick<Endpoint, "frames" | "flushTo" | "linked">;
   readonly #self: number;
-  /** For each peer, what awaits the answers to its open probes. A connection keeps their order. */
+  /** For each peer, what awaits the answers to its open pings. A connection keeps their order. */
   readonly #open = new Map<number, (() => void)[]>();
 
   constructor(endpoint: Pick<Endpoint, "frames" | "flushTo" | "linked">, self: number) {
@@ -23,8 +23,8 @@ export class Prober {
   /** Resolves to the shortest round trip in ms to each peer that has answered. Queues and busy CPUs only add to it. */
   async measure(peers: readonly number[]): Promise<Map<number, number>> {
     const all = peers.map((peer) => ({ peer, sent: 0, trips: [] as number[] }));
-    for (let waited = 0; waited < probeLimit && all.some(({ trips }) => trips.length < probes); waited += interval) {
-      for (const one of all.filter(({ peer, sent }) => sent < probes && this.#endpoint.linked(peer))) {
+    for (let waited = 0; waited < roundTripLimit && all.some(({ trips }) => trips.length < pings); waited += interval) {
+      for (const one of all.filter(({ peer, sent }) => sent < pings && this.#endpoint.linked(peer))) {
         const sentAt = performance.now();
         one.sent++;
         const answered = (): void => void one.trips.push(performance.now() - sentAt);
@@ -36,12 +36,12 @@ export class Prober {
     return new Map(all.flatMap(({ peer, trips }) => (trips.length === 0 ? [] : [[peer, Math.min(...trips)] as const])));
   }
 
-  onProbe(peer: number): void {
+  onPing(peer: number): void {
     if (peer > this.#self) this.#send(peer);
     else this.#open.get(peer)?.shift()?.();
   }
 
-  /** A new connection does not answer the probes of the old one. */
+  /** A new connection does not answer the pings of the old one. */
   forget(peer: number): void {
     this.#open.delete(peer);
   }

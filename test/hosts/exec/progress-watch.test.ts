@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import { ServiceWatch } from "../../../src/hosts/exec/service-watch.ts";
+import { ProgressWatch } from "../../../src/hosts/exec/progress-watch.ts";
 
 /** Returns a function that shows the watch one state of the cluster, and returns its verdict. */
 const watched = () => {
   const cluster = {};
-  const watch = new ServiceWatch(cluster, { from: 10, clients: 6, length: 5 });
+  const watch = new ProgressWatch(cluster, { from: 10, clients: 6, length: 5 });
   return (now, completed, { state = "up", writes = true, starts = 1, reads = 0 } = {}) => {
     const nodes = [
       { state: "up", starts: 1 },
@@ -57,7 +57,7 @@ test.each([
   [[2], true],
 ])("with writes at the nodes %j before the watch began, there is data: %s", (writers, hasData) => {
   const clients = { writeSince: () => true, writersSince: (time) => (time < 10 ? writers : []) };
-  const watch = new ServiceWatch({ completed: 500, nodes: [], clients }, { from: 10, clients: 6, length: 5 });
+  const watch = new ProgressWatch({ completed: 500, nodes: [], clients }, { from: 10, clients: 6, length: 5 });
   watch.update(10);
   expect(watch.hasData).toBe(hasData);
 });

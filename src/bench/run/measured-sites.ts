@@ -1,5 +1,5 @@
 /** Gives names to what a running cluster has measured of itself, for its result and for its topology file. */
-import { type Survey, sitesWith } from "../../cluster/network/survey.ts";
+import { type RoundTrips, sitesWith } from "../../cluster/network/round-trips.ts";
 import { nearestMajority, type Topology } from "../../cluster/network/topology.ts";
 import type { Plan } from "../plan/planned.ts";
 import { farMs } from "../result/lead.ts";
@@ -10,16 +10,16 @@ export const topologyFile = "topology.json";
 /** This survives the rounding of each direction to whole µs. */
 const tieBreakMs = 0.01;
 
-export class Surveyed {
+export class MeasuredSites {
   readonly distances: MeasuredDistances;
   /** The sites with a member, and those with clients. */
   readonly members: readonly string[];
   readonly clients: readonly string[];
-  readonly #survey: Survey;
+  readonly #roundTrips: RoundTrips;
   readonly #plan: Plan;
 
-  constructor(plan: Plan, survey: Survey) {
-    const { rttMs, loads, members } = survey;
+  constructor(plan: Plan, roundTrips: RoundTrips) {
+    const { rttMs, loads, members } = roundTrips;
     const sites = [...plan.sites];
     for (const { load, site, nearest } of loads ?? []) {
       const asksSeveral = loads!.some((other) => other.load === load && other.site !== site);
@@ -28,7 +28,7 @@ export class Surveyed {
       sites[site] ??= name;
     }
     this.#plan = plan;
-    this.#survey = survey;
+    this.#roundTrips = roundTrips;
     this.members = members.map((site) => sites[site]!);
     this.distances = {
       sites,
@@ -40,12 +40,12 @@ export class Surveyed {
 
   /** This is false if the clients are spread over the sites, wherever their generators are. */
   get areClientsPlaced(): boolean {
-    return this.#survey.loads !== null;
+    return this.#roundTrips.loads !== null;
   }
 
   /** Says which round trips a simulation would need that were not measured. It is null if there are none. */
   get gap(): string | null {
-    const [silent] = this.#survey.silentLoads;
+    const [silent] = this.#roundTrips.silentLoads;
     if (silent !== undefined)
       return `load ${silent} answered no probe. Clients therefore asked all replicas instead of the nearest, so the latencies may be too high`;
     const hasGap = this.#used.some((a) => this.members.some((b) => this.#between(a, b) === null));
@@ -92,8 +92,8 @@ export class Surveyed {
     const { sites, rttMs } = this.distances;
     const [to, from] = [sites.indexOf(a), sites.indexOf(b)].sort((x, y) => x - y) as [number, number];
     const ms = this.#between(a, b);
-    const asked = this.#survey.loads?.find(({ site }) => site === from)?.nearest[0] ?? from;
-    if (ms === null || asked === from || asked === to || !this.#survey.members.includes(to)) return ms;
+    const asked = this.#roundTrips.loads?.find(({ site }) => site === from)?.nearest[0] ?? from;
+    if (ms === null || asked === from || asked === to || !this.#roundTrips.members.includes(to)) return ms;
     return Math.max(ms, Number((rttMs[from]![asked]! + tieBreakMs).toFixed(3)));
   }
 
