@@ -114,6 +114,10 @@ const bundled = { module: "esnext", moduleResolution: "bundler", target: "es2022
 const commands = [
   ["list", /^ {2}raft /m],
   ["fuzz -p raft --seeds 1 --mode time --commands 5", /no violation found/],
+  [
+    "run -p ../node_modules/paxbench/docs/examples/synod.ts --transport sim --duration 100ms --warmup 0s --clients 1 --no-report",
+    /^synod +\d/m,
+  ],
   ["test -p raft --only codec", /all 2 cases passed/],
   ["run -p raft,./synod.ts --replicas 1 --duration 100ms --warmup 0s --clients 1 --no-report", /^synod +\d/m],
   [

@@ -13,6 +13,7 @@ import { loadCosts } from "../../src/bench/plan/load-costs.ts";
 import { loadScenario } from "../../src/bench/plan/scenario.ts";
 import { listPlugins, loadProtocol, loadWorkload, resolvePlugin } from "../../src/hosts/plugins/modules.ts";
 import { metrics } from "../../src/bench/result/metric.ts";
+import { codeBlocks } from "../support/code-blocks.ts";
 import packageJson from "../../package.json" with { type: "json" };
 import {
   anchorsOf,
@@ -119,6 +120,11 @@ it("the manual's paxbench commands need no clone of the repository", () => {
     .filter((line) => line.includes("paxbench"));
   expect(commands.length).toBeGreaterThan(10);
   expect(commands.filter((line) => /[ =,:](?:\.\/)?(?:bin|docs|protocols|src|test)\//.test(line))).toEqual([]);
+});
+
+it("docs/examples/synod.ts is the protocol of the tutorial", () => {
+  const blocks = codeBlocks("guides/write-a-protocol.md").filter(({ file }) => file === "synod.ts");
+  expect(pageAt("docs/examples/synod.ts").text).toBe(blocks.map(({ text }) => text).join("\n"));
 });
 
 describe("the checks notice", () => {

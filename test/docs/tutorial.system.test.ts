@@ -68,7 +68,7 @@ const shortened = (text: string): string =>
     .replace(/(--test .*\n.*--seeds) 50/, "--test-name-pattern=decided|dies.*disk $1 1")
     .replace("--seeds 50", "--seeds 3")
     .replace(/^! link patterns.*\n/m, "")
-    .replace(/all \d+ cases passed/, "… passed");
+    .replace(/all \d+ cases passed.*/, "… passed");
 
 const guides = [
   ["guides/write-a-protocol.md", "in brief"],
