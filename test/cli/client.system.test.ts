@@ -89,7 +89,7 @@ test("a dead partition stops its own ranges only, and takes part in no move", as
   await kill("replica --partition 1");
   let ended = await impatient();
   // On a busy machine, the healthy partition may miss that timeout too.
-  for (let tries = 1; ended.stdout === "" && tries < 5; tries++) ended = await impatient();
+  for (let tries = 1; ended.stderr.includes("line 2: GET z") && tries < 5; tries++) ended = await impatient();
   const { code, stdout, stderr } = ended;
   expect([code, stdout]).toEqual([2, "GET z 3\n"]);
   expectMessage(stderr, "line 1: PUT a 4", /(?<=; ).*/g);

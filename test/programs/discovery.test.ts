@@ -26,8 +26,10 @@ const start = (file: string, args: string[], cwd: string) => {
 };
 
 /**
- * No election in these tests can come from a timeout, which is ten minutes, so a split vote would last as long. Candidates
- * wait for a random part of a heartbeat, which must therefore be far longer than a message takes on a busy machine.
+ * No election in these tests can come from a timeout, which is ten minutes. So one schedule leaves Raft without a leader
+ * for that long: a second candidate deposes the new leader before it has received that leader's first entry. The candidate
+ * cannot win with its shorter log, and the deposed leader ignores the failure detector, because the last leader it knows
+ * is itself. Candidates wait for a random part of a heartbeat, so a long heartbeat makes this schedule rare.
  */
 const clusterFile = (options = "electionTimeout: 600000, heartbeat: 5000") =>
   `{ name: lab, protocol: raft, options: { ${options} }, replicas: 4, spares: 1, durability: wal }`;
@@ -65,8 +67,16 @@ const realEtcd = async () => {
   return { ...lab, url, startEtcd: () => start("etcd", flags.split(/\s+/), lab.folder) };
 };
 
+/** Waits for something that needs a leader. If that times out, the error has each replica's role and term. */
+const onceLed = (service: Service, check) =>
+  eventually(check).catch(async (cause) => {
+    const { replicas } = await service.cluster();
+    const states = replicas.map(({ replica, reachable, status }) => JSON.stringify({ replica, reachable, ...status }));
+    throw new Error(`timed out with the replicas in these states:\n${states.join("\n")}`, { cause });
+  });
+
 const write = (service: Service, value: string) =>
-  eventually(async () => expect((await service.ask("PUT", "/v1/kv/key", value)).status).toBe(200));
+  onceLed(service, async () => expect((await service.ask("PUT", "/v1/kv/key", value)).status).toBe(200));
 
 const untilLinked = (lab, nodes: number[]) =>
   eventually(async () => {
@@ -116,7 +126,7 @@ test("replicas find each other, elect at once when the leader's lease ends, and 
   const watch = start("etcdctl", ["--endpoints", lab.url, "watch", "--rev=1", "/paxbench/lab/changes/0"], lab.folder);
   await lab.etcdctl("put", "/paxbench/lab/changes/0", JSON.stringify(change));
   await lock.stop("SIGINT");
-  await eventually(async () => {
+  await onceLed(service, async () => {
     const keys = await lab.keys();
     for (const node of [1, 2, 3])
       expect(keys[`replicas/${node}`].groups).toEqual({ 0: { members: [1, 2, 3], changes: 1 } });
@@ -129,7 +139,7 @@ test("replicas find each other, elect at once when the leader's lease ends, and 
   replicas[0].child.kill("SIGCONT");
   await untilLinked(lab, [0, 1, 2, 3]);
   await replicas[2].stop("SIGKILL");
-  await eventually(async () =>
+  await onceLed(service, async () =>
     expect((await lab.keys())["replicas/0"].groups).toEqual({ 0: { members: [0, 1, 3], changes: 2 } }),
   );
   expect((await service.ask("GET", "/v1/kv/key")).json.value).toBe("after the election");

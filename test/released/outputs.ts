@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parse } from "csv-parse/sync";
 import { clusterOf, written } from "../support/cluster.ts";
-import { runNode } from "../support/command.ts";
+import { runNode, type Ended } from "../support/command.ts";
 import { hearsay } from "../support/hearsay.ts";
 
 export interface Example {
@@ -128,13 +128,15 @@ const writeInputs = async (folder: string): Promise<void> => {
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
 };
 
+const foundNoListener = ({ code, stderr }: Ended): boolean => code === 2 && stderr.includes("ECONNREFUSED");
+
 /** Runs the command beside a cluster of one replica, again and again until the replica is up. */
 const runWithCluster = async (launcher: string, args: readonly string[], folder: string) => {
   written(folder, "cluster.yaml", await clusterOf(1, 1));
   let isOver = false;
   const replica = runNode([launcher, "replica", "--cluster", "cluster.yaml", "--id", "0"], folder, () => isOver);
   let ended = await runNode(args, folder);
-  for (let tries = 1; ended.code !== 0 && tries < 10; tries++) ended = await runNode(args, folder);
+  for (let tries = 1; foundNoListener(ended) && tries < 10; tries++) ended = await runNode(args, folder);
   isOver = true;
   await replica;
   return ended;

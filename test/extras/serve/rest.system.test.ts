@@ -314,7 +314,8 @@ const runBesideRestart = async (out) => {
 test("a run on its cluster is checked while its clients go on, also at a starting replica", async () => {
   let ended = await runBesideRestart("beside");
   // A run waits 10 s for its nodes, and then exits with 2. On a busy machine, the replica's start can take longer.
-  for (let tries = 1; ended.code === 2 && tries < 3; tries++) ended = await runBesideRestart(`beside-${tries}`);
+  const startedLate = () => ended.code === 2 && ended.stderr.includes("not reached within 10 s: replica 2 ");
+  for (let tries = 1; startedLate() && tries < 3; tries++) ended = await runBesideRestart(`beside-${tries}`);
   expect(ended.code, `${ended.stdout}${ended.stderr}`).toBe(0);
   expect(JSON.parse(ended.stdout).runs[0].checks).toMatchObject({ ledger: true, converged: true, durable: true });
 });
