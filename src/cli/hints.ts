@@ -22,7 +22,7 @@ const synonyms: Readonly<Record<string, readonly string[]>> = {
   topology: ["network", "wan", "geo"],
   durability: ["disk", "persist", "storage"],
   verbose: ["v", "debug"],
-  replicas: ["n", "cluster-size", "nodes", "servers", "size"],
+  replicas: ["n", "cluster-size", "nodes", "servers"],
   clients: ["c", "concurrency", "connections", "threads", "users"],
   rate: ["qps", "rps", "throughput"],
   duration: ["d", "t", "time", "seconds", "ops", "requests", "operations"],
@@ -38,7 +38,7 @@ const synonyms: Readonly<Record<string, readonly string[]>> = {
 
 /** Likewise for the options of `--set`. */
 const optionSynonyms: Readonly<Record<string, readonly string[]>> = {
-  valueBytes: ["value-size", "val-size", "payload", "payload-size"],
+  valueBytes: ["size", "value-size", "val-size", "payload", "payload-size"],
   reads: ["read-ratio", "read-share", "read-percent"],
   batch: ["batch-size", "batching"],
   packetLoss: ["loss", "drop"],
@@ -48,7 +48,18 @@ const optionSynonyms: Readonly<Record<string, readonly string[]>> = {
 export const synonymOf = (name: string, flags: Flags): string | undefined =>
   Object.keys(flags).find((flag) => Object.hasOwn(synonyms, flag) && synonyms[flag]!.includes(name));
 
+export const optionMeantBy = (name: string): string | undefined =>
+  Object.keys(optionSynonyms).find((each) => spelled(name, optionSynonyms[each]!));
+
 const meant = (words: string): string => ` (did you mean ${words}?)`;
+
+/** Returns the topology that sets the round trips, if `name` is another word for them. `times` may be a list. */
+export function evenTopology(name: string, times = ""): string | undefined {
+  if (!["latency", "rtt", "delay", "ping"].includes(name)) return undefined;
+  const all = parseList(times).map((time) => parseNumber(time) ?? (parseDuration(time) ?? 0) / millisecond);
+  if (!all.every((ms) => ms > 0)) return "--topology even-Nms, for round trips of N ms";
+  return `--topology ${all.map((ms) => `even-${ms}ms`).join(",")}, for round trips of that length`;
+}
 
 export const spelling = (flag: string): string => (flag === "protocol" ? "-p" : `--${flag}`);
 
@@ -59,10 +70,8 @@ export async function flagHint(typed: string, flags: Flags, argv: readonly strin
   const next = words[words.indexOf(typed) + 1];
   const value = next === undefined || next.startsWith("-") ? "VALUE" : quoted(next);
 
-  if ("topology" in flags && ["latency", "rtt", "delay", "ping"].includes(name)) {
-    const ms = parseNumber(value) ?? (parseDuration(value) ?? 0) / millisecond;
-    return meant(`--topology even-${ms || 50}ms, for round trips of that length`);
-  }
+  const even = evenTopology(name, next);
+  if ("topology" in flags && even !== undefined) return meant(even);
   if ("scenario" in flags && ["crash", "kill", "fail"].includes(name))
     return meant(`--scenario ${value === "follower" ? value : "leader"}-crash`);
   if ("no-report" in flags && name === "csv") return " (every result folder has runs.csv)";
@@ -73,10 +82,9 @@ export async function flagHint(typed: string, flags: Flags, argv: readonly strin
   const choice = name.replace(/^simulat\w+$/, "sim");
   const chooser = flagWithValues([choice], flags);
   if (chooser !== undefined) return meant(`${spelling(chooser)} ${choice}`);
-  const option =
-    Object.keys(optionSynonyms).find((each) => spelled(name, optionSynonyms[each]!)) ??
-    spelled(name, await optionNames());
-  if ("set" in flags && option !== undefined) return meant(`--set ${option}=${value}`);
+  const option = optionMeantBy(name) ?? spelled(name, await optionNames());
+  if ("set" in flags && option !== undefined)
+    return meant(`--set ${option}=${value}${option === "reads" && Number(value) > 1 ? "%" : ""}`);
   if ("duration" in flags && valuesOfFlag("plan", "").includes(name)) return meant(`paxbench sweep --plan ${name}`);
   if ("duration" in flags && ["vary", "plan", "resume"].includes(name)) return meant(`paxbench sweep ${typed}`);
   return didYouMean(

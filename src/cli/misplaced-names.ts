@@ -8,7 +8,7 @@ import { parseList, spelled } from "../sdk/core/spelling.ts";
 import { didYouMean } from "../sdk/text/did-you-mean.ts";
 import { quoted } from "../sdk/text/shell.ts";
 import { valuesOfFlag } from "./built-in-names.ts";
-import { type Flags, flagWithValues, optionNames, spelling, synonymOf } from "./hints.ts";
+import { evenTopology, type Flags, flagWithValues, optionMeantBy, optionNames, spelling, synonymOf } from "./hints.ts";
 import { summaries } from "./summaries.ts";
 
 /** The flags that take built-in names, and what such a name is called. */
@@ -35,8 +35,9 @@ function useOf(name: string, flags: Flags): string | undefined {
 export function unknownCommand(name: string, rest: readonly string[]): string {
   const commands = Object.keys(summaries);
   if (name.startsWith("-")) {
-    const command = rest.find((word) => commands.includes(word)) ?? "run";
-    const words = [command, name, ...rest.filter((word) => word !== command)];
+    // A folder may be named like a command.
+    const at = rest.findIndex((word, index) => commands.includes(word) && (rest[index - 1] ?? name) !== "--out");
+    const words = [rest[at] ?? "run", name, ...rest.filter((_, index) => index !== at)];
     return `the command must come first, as in paxbench ${words.map(quoted).join(" ")}`;
   }
   const use = useOf(name, {});
@@ -111,9 +112,14 @@ function isPlugin(flag: string, name: string): boolean {
 async function asOption(flag: "set" | "vary", setting: string, flags: Flags): Promise<string | undefined> {
   const [key = "", value = "VALUE"] = setting.split("=");
   if (spelled(key, await optionNames()) !== undefined) return undefined;
+  const option = optionMeantBy(key);
+  const instead = option ? `--${flag} ${option}=${value}` : "topology" in flags && evenTopology(key, value);
+  if (instead) return `no option ${key} (did you mean ${instead}?)`;
   const own = spelled(key, Object.keys(flags));
   const meant = own ?? synonymOf(key, flags);
   if (meant === undefined) return useOf(key, flags);
+  // The value of a mere synonym may have another unit.
+  if (flag === "set" && own === undefined) return `no option ${key} (did you mean the flag ${spelling(meant)}?)`;
   if (flag === "set")
     return `this is set by a flag; use ${spelling(meant)}${flags[meant]!.type === "boolean" ? "" : ` ${quoted(value)}`}`;
   return own === undefined && isVaried(meant) ? `no flag or option ${key}; use --vary ${meant}=${value}` : undefined;

@@ -57,5 +57,5 @@ export const crossingSummary = (result: ResultFile): string =>
     .map((sentence) => prose(sentence))
     .join("\n") ||
   prose(
-    `These runs show no crossing at which the best protocol changes.${result.runs.some(isGeneratorLimited) ? " Points that the load generator limited do not count." : ""}`,
+    `These runs show no crossing at which the best protocol changes. Only points that the answer below ranks can show one.${result.runs.some(isGeneratorLimited) ? " Points that the load generator limited do not count." : ""}`,
   );

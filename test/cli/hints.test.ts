@@ -31,6 +31,8 @@ test.each([
   ["rank --sim", "--simulate"],
   ["report --format pdf", "--paper"],
   ["run --latency 0.1s", "--topology even-100ms"],
+  ["sweep --rtt 10ms,0.1s", "--topology even-10ms,even-100ms"],
+  ["run --read-percent 90", "reads=90%"],
   ["run --rtt 30", "--topology even-30ms"],
   ["run --value-size 4KiB", "--set valueBytes=4KiB"],
   ["run --election-timeout 300", "--set electionTimeout=300"],
@@ -133,4 +135,13 @@ test.each([
 test("a comma at the end of a list of protocols is ignored", async () => {
   const { protocols } = await planOf(flagsOf({ protocol: ["raft,", "other=raft"] }), ".");
   expect(protocols.map(({ name }) => name)).toEqual(["raft", "other"]);
+});
+
+test.each([
+  ["sweep --vary rtt=10ms,50ms", "--topology even-10ms,even-50ms"],
+  ["run --set size=1024", "--set valueBytes=1024"],
+  ["run --set ops=1000", "--duration?"],
+])("%s is only asked whether it means %s", async (line, meant) => {
+  const { name, flags, words } = parsed(line);
+  expect(await misplacedName(name, flags, words)).toContain(meant);
 });

@@ -158,7 +158,7 @@ describe("what matters most comes first", () => {
   test("a failed check stands before the answer, and its protocol does not win", () => {
     const result = resultOf(run(0, failed), run(1), run(2));
     const brief = briefSummary(result.runs, answerOfRun(answersOf(result)));
-    expect(verdicts(result)).toEqual([{ best: "B", flawed: "A ✗\u00a0ledger", next: "C", ratio: 0.81 }]);
+    expect(verdicts(result)).toEqual([{ best: "B", flawed: "A (failed a check)", next: "C", ratio: 0.81 }]);
     expect(said(result)).toMatchSnapshot();
     for (const text of [...outputsOf(result), brief]) {
       const [fromFailure = ""] = /^(<p [^>]*>)?✗ [^]*/m.exec(text) ?? [];

@@ -140,7 +140,7 @@ const ordered = named({
         ? null
         : `requests timed out without a fault and were sent again, which adds load and can make an overloaded cluster collapse; use fewer clients, or --set requestTimeout=${2 * Math.ceil(p99)} (rule: p99 is above requestTimeout, ${requestTimeoutMs} ms)`;
     },
-    advice: ["clients timed out and sent their requests again", "use fewer --clients, or raise --set requestTimeout"],
+    advice: ["clients timed out and sent their requests again", "raise --set requestTimeout, or lower the load"],
     caveat: "clients timed out and repeated requests",
     symptomOf: ["accident"],
   },

@@ -1,6 +1,7 @@
 /**
  * Assembles `paxbench serve`: starts the replicas as processes, and runs a gateway between them and HTTP in this one.
  */
+import { durabilityNames, readNames } from "../../report/series/names.ts";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Registry } from "@prometheus-io/client";
 import { UsageError } from "../../sdk/core/errors.ts";
@@ -94,7 +95,7 @@ export const serve = async (
       monitor,
       {
         title: protocol.title,
-        subtitle: `durability ${config.durability} · read by ${readBy}`,
+        subtitle: `${durabilityNames[config.durability]} · ${readNames[readBy]}`,
         steps: controls.allowed,
         changing: controls.isChanging,
         processes: links.replicas.map((replica) => nodes.processOf(replica)),

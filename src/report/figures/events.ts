@@ -5,8 +5,9 @@ import { tenuresOf } from "../../bench/result/leaders.ts";
 import { maintenanceText } from "../../bench/result/maintenance.ts";
 import { isManagerIn } from "../../bench/result/partitions.ts";
 import type { RunResult } from "../../bench/result/result.ts";
-import { faultText, replicaText } from "../faults.ts";
+import { faultInWords, replicaText } from "../faults.ts";
 import { distinct } from "../list.ts";
+import { hasSites } from "../series/names.ts";
 import type { Series } from "../series/setting.ts";
 
 interface Marked {
@@ -32,7 +33,7 @@ export function eventsIn(run: RunResult): Events {
     faults: bandsOf(events, replicas, end, nodesIn(run))
       .filter(({ fault, from }) => !ends.has(fault.type) && !(faults?.changes && changesMembers(fault)) && from < end)
       .filter(({ fault }) => !isMaintenance(fault) && fault.type !== "move")
-      .map(({ fault, from, until }) => marked(from / 1000, until / 1000, faultText(fault, nameOf))),
+      .map(({ fault, from, until }) => marked(from / 1000, until / 1000, faultInWords(fault, nameOf))),
     requests: [
       ...(faults?.changes ?? []).map(({ after, fromMs, toMs, carriedOut, ...scope }) => {
         const whose = hasScope(scope) ? ` of ${groupName(scope)}` : "";
@@ -51,12 +52,12 @@ export function eventsIn(run: RunResult): Events {
 }
 
 /** A machine has one name in a caption. It is that of its site, unless a step lists replicas by their numbers. */
-function namerOf({ faults, sites, replicas, topology }: RunResult): (replica: number) => string {
+function namerOf(run: RunResult): (replica: number) => string {
+  const { faults, sites, replicas } = run;
   const hasNumbers = faults?.events.some(
-    ({ fault }) =>
-      !ends.has(fault.type) && (!("replica" in fault) || "peers" in fault || hasScope(fault) || changesMembers(fault)),
+    ({ fault }) => !ends.has(fault.type) && ("peers" in fault || hasScope(fault) || changesMembers(fault)),
   );
-  const names = topology === null || hasNumbers || sites.length !== replicas ? [] : sites;
+  const names = !hasSites(run) || hasNumbers || sites.length !== replicas ? [] : sites;
   return (replica) => names[replica]?.site ?? `replica ${replica}`;
 }
 

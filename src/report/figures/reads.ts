@@ -3,6 +3,7 @@ import type { TopLevelSpec } from "vega-lite";
 import { operationKinds, type OperationKind } from "../../cluster/measure/latency.ts";
 import { readByIn, type SiteResult } from "../../bench/result/result.ts";
 import { operationMeasures } from "../series/measures.ts";
+import { readNames } from "../series/names.ts";
 import { kindsCompared } from "../series/read-kinds.ts";
 import type { Setting } from "../series/setting.ts";
 import { siteBars } from "./latency-by-site.ts";
@@ -20,7 +21,7 @@ export function readCost(setting: Setting, medium: Medium): TopLevelSpec | null 
   const compared = kindsCompared(setting);
   if (compared === undefined) return null;
   const panels = [...Map.groupBy(compared, readByIn)].map(([kind, runs]) => ({
-    name: `read by ${kind}`,
+    name: readNames[kind],
     runs,
     latencyAt: latencyOf("read"),
   }));

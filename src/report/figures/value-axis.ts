@@ -1,6 +1,7 @@
 /** Chooses the scales and ticks of the figures' numeric axes. */
 import type { RunResult } from "../../bench/result/result.ts";
 import { isInPercent, titleOf, unitIn } from "../series/sweep-points.ts";
+import { timeNamed } from "../series/times.ts";
 
 /** Above this ratio of largest to smallest value, a linear axis would squeeze the small values into its origin. */
 const logarithmicFrom = 100;
@@ -106,9 +107,15 @@ export function axisOver(field: string, title: string, range: Range, format = ",
 }
 
 /** Returns the scale of the varied key's axis. `xs` must be ascending. */
-export function scaleOf(key: string, xs: readonly number[]): "linear" | "logarithmic" | "square-root" {
+export function scaleOf(
+  key: string,
+  xs: readonly number[],
+  runs: readonly RunResult[] = [],
+): "linear" | "logarithmic" | "square-root" {
   const [low, high] = [xs[0]!, xs.at(-1)!];
-  if (!isInPercent(key)) return low > 0 && high / low >= doublingFrom ? "logarithmic" : "linear";
+  // Latency is proportional to most times, which only shows if both axes have the same kind of scale.
+  const wide = timeNamed(key, runs) === null ? doublingFrom : logarithmicFrom;
+  if (!isInPercent(key)) return low > 0 && high / low >= wide ? "logarithmic" : "linear";
   // A square root gives low rates room and, unlike a logarithm, has a place for zero.
   return xs[1]! - low < (high - low) / crowdedFrom && xs[1]! < high / 2 ? "square-root" : "linear";
 }
@@ -130,13 +137,13 @@ function keyTitle(key: string, runs: readonly RunResult[]): string {
 /** Returns the axis of the varied key, with a tick at each value if there are few. `xs` must be ascending. */
 export function numericAxis(key: string, xs: readonly number[], runs: readonly RunResult[]) {
   const [low, high] = [xs[0]!, xs.at(-1)!];
-  const [doubling, crowded] = [scaleOf(key, xs) === "logarithmic", scaleOf(key, xs) === "square-root"];
+  const [doubling, crowded] = [scaleOf(key, xs, runs) === "logarithmic", scaleOf(key, xs, runs) === "square-root"];
   const axis = {
     title: keyTitle(key, runs) + (doubling ? ", log scale" : crowded ? ", square-root scale" : ""),
     labelExpr: labelled(isInPercent(key) ? ".6~%" : ",~r"),
     labelOverlap: "greedy" as const,
     labelSeparation: 4,
-    ...(xs.length <= 12 ? { values: [...xs] } : {}),
+    ...(xs.length <= 12 && (doubling || timeNamed(key, runs) === null) ? { values: [...xs] } : {}),
   };
   const scale = doubling
     ? { type: "log" as const, base: 2 }

@@ -1,7 +1,7 @@
 /** Describes the scenarios of a section, each in one line. */
 import { scenarioNames, scenarioSummary } from "../../bench/plan/scenario.ts";
 import type { RunResult } from "../../bench/result/result.ts";
-import { faultText } from "../faults.ts";
+import { faultInWords } from "../faults.ts";
 import { duration } from "../text.ts";
 
 const mostSteps = 6;
@@ -11,7 +11,9 @@ export const scenarioLines = (runs: readonly RunResult[]): [name: string, line: 
   [...Map.groupBy(runs, ({ scenario }) => scenario)].flatMap(([name, [first]]) => {
     if (!name) return [];
     if (first!.steps === undefined && scenarioNames().includes(name)) return [[name, scenarioSummary(name)]];
-    const steps = (first!.faults?.events ?? []).map(({ atMs, fault }) => `at ${duration(atMs)} ${faultText(fault)}`);
+    const steps = (first!.faults?.events ?? []).map(
+      ({ atMs, fault }) => `at ${duration(atMs)} ${faultInWords(fault, (replica) => `replica ${replica}`)}`,
+    );
     const more = steps.length > mostSteps ? [`${steps.length - mostSteps} more steps`] : [];
     return [[name, [...steps.slice(0, mostSteps), ...more].join("; ") || "no fault was injected"]];
   });

@@ -78,6 +78,12 @@ function foldedSections(sections: readonly Section[], drawings: Drawings): Html 
   return folds.length === 0 ? "" : fold("cases", "Figures and tables for each case of the sweep", folds);
 }
 
+const subjectNames: Readonly<Record<string, string>> = {
+  runs: "throughput, latency",
+  "open-loop": "offered load",
+  nodes: "CPU use",
+};
+
 /** The row of a single run would repeat its section's table. */
 const isShown = ({ name, rows }: Table): boolean => rows.length > (name === "runs" ? 1 : 0);
 
@@ -88,8 +94,8 @@ function appendix(sources: readonly Source[], commands: readonly string[]): Html
     (source) =>
       html`<li>${sourceName(source)}: ${plural(source.result.runs.length, "run")}${source.result.incomplete ? ", incomplete" : ""}</li>`,
   );
-  const subjects = list(tables.map(({ name }) => (name === "runs" ? "results" : name.replaceAll("-", " "))));
-  return html`${tables.length === 0 ? "" : fold("runs", `Details of each run: ${subjects}`, tables.map(tableWithTitle))}
+  const subjects = list(tables.map(({ name }) => subjectNames[name] ?? name.replaceAll("-", " ")));
+  return html`${tables.length === 0 ? "" : fold("runs", `Tables for each run: ${subjects}`, tables.map(tableWithTitle))}
 ${fold("conditions", "All conditions and options, and the machine", withFiles(conditionTable(runs)))}
 ${sources.length === 1 ? "" : fold("results", "The results in this report", html`<ul>${origins}</ul>`)}
 ${fold("again", "Run it again", again(runs, commands))}`;
@@ -154,7 +160,7 @@ function violations(runs: readonly RunResult[], timelines: Timelines): Html[] {
     return [
       html`<h3>Failed checks: ${name(run)}, seed ${run.seed}</h3>
 ${timeline === undefined ? "" : html`<p><a href="${encodeURIComponent(timeline)}">Why its history is not linearizable: a timeline</a></p>`}
-<ul>${run.violations.slice(0, violationsShown).map(({ check, detail }) => html`<li><b>${failedTitle(check)}</b>: ${detail}</li>`)}
+<ul>${run.violations.slice(0, violationsShown).map(({ check, detail }) => html`<li>The check <b>${failedTitle(check)}</b> failed: ${detail}</li>`)}
 ${more > 0 ? html`<li>and ${more} more</li>` : ""}</ul>
 `,
     ];

@@ -45,5 +45,6 @@ export function inMilliseconds(setting: Setting, key: string): Setting {
 /** Returns what the key measures if `inMilliseconds` has converted it in these runs, and otherwise null. */
 export function timeNamed(key: string, runs: readonly Converted[]): string | null {
   if (runs[0]?.keyInMs !== key) return null;
-  return key === "topology" ? "round trip" : key;
+  if (key === "topology") return "round trip";
+  return key === "think" ? "think time" : key;
 }

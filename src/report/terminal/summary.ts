@@ -340,7 +340,7 @@ export const violations = (runs: Runs): string[] =>
       failure(
         [
           labelOf(run, runs),
-          ...run.violations.map(({ check, detail }) => `  ${failedTitle(check)}: ${detail}`),
+          ...run.violations.map(({ check, detail }) => `  the check ${failedTitle(check)} failed: ${detail}`),
           `  replay: ${run.replay}`,
         ].join("\n"),
       ),

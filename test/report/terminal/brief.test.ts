@@ -103,7 +103,7 @@ describe("the verdict", () => {
   test("follows one violation of each check, and the command that replays it", () => {
     const violations = ["first\nwitness", "second"].map((detail) => ({ check: "ledger" as const, detail }));
     expect(briefSummary([run(0, { violations, ...checked({ ledger: false }) })])).toContain(
-      "(ledger): first\n  replay: ",
+      "(ledger) failed: first\n  replay: ",
     );
   });
 

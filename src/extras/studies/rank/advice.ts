@@ -1,5 +1,5 @@
 /** Writes the advice below a ranking: the preferred choice, the most useful alternative, and what losing a region costs them. */
-import { averaged } from "../../../report/series/names.ts";
+import { averaged, readNames } from "../../../report/series/names.ts";
 import type { ThresholdVerdict } from "../../../bench/result/result.ts";
 import { missingSites } from "../../../report/findings/verdict.ts";
 import { amount, list } from "../../../report/findings/words.ts";
@@ -99,7 +99,14 @@ export const regionsIn = (placement: readonly string[]): string[] =>
 const describe = ({ protocols, leaders, kinds, row }: Group, namesPlacement = false): string => {
   const parts = [
     ...(leaders.length === 0 ? [] : [`the leader at ${list(leaders, "or")}`]),
-    ...(row.theory.read === null ? [] : [`${list(kinds, "or")} reads`]),
+    ...(row.theory.read === null
+      ? []
+      : [
+          list(
+            kinds.map((kind) => readNames[kind as keyof typeof readNames]),
+            "or",
+          ),
+        ]),
   ];
   const where = namesPlacement ? ` in ${list(regionsIn(row.placement))}${parts.length === 0 ? "" : ","}` : "";
   return `${list(protocols, "or")}${where}${parts.length === 0 ? "" : ` with ${parts.join(" and ")}`}`;
