@@ -91,7 +91,7 @@ describe("paxbench compare", () => {
     expect(stdout).toMatch(/^ +protocol-0 +protocol-2 +protocol-2 \/ protocol-0 /m);
     expect(stdout).toMatch(/^throughput, ops\/s +12,345 +7,716 +0\.625 /m);
     expect(stdout).toMatch(/^siteMean\.p50, ms .* 1\.600 /m);
-    expect(stdout).toMatch(/^✗ checks failed in protocol-2: ledger$/m);
+    expect(stdout).toMatch(/^✗ checks failed in protocol-2: same order/m);
   });
 
   it("uses the pairs of one result, but not those of two", async () => {

@@ -32,6 +32,15 @@ it("only a panel that has a crossing gets points, with whole numbers and every s
   expect((await sweep("--resume whole")).runs).toEqual(runs);
 });
 
+it("a sweep over times gets points with a unit", async () => {
+  const flags = "-p raft,epaxos --transport sim --replicas 5 --conflict 1 --clients 1 --warmup 500ms --duration 2s";
+  // With long pauses the clients' commands rarely meet, so EPaxos stays on its fast path.
+  const { runs } = await sweep(`${flags} --topology even-10ms --set think=0ms,0.1s --refine --out times`);
+  const added = runs.filter(({ refined }) => refined);
+  expect(added.length).toBeGreaterThan(0);
+  expect(added.map(({ varied }) => varied.think)).toEqual(added.map(({ options }) => `${options.think}ms`));
+});
+
 it("a finished sweep can be refined, unless its files have changed", async () => {
   const file = join(folder, "crash.json");
   const write = (crash: number) =>
@@ -46,7 +55,7 @@ it("a finished sweep can be refined, unless its files have changed", async () =>
 
 it.each([
   `${pair} --vary conflict=0,1 --shard 1/2`,
-  `${pair} --vary think=0ms,5ms`,
+  `${pair} --vary ask=nearest,leader`,
   "-p raft --transport sim --vary conflict=0,1",
   "-p raft,epaxos --vary conflict=0,1",
 ])("%s is refused before anything is written", async (flags) => {

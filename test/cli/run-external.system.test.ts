@@ -98,7 +98,7 @@ describe.skipIf(process.platform !== "linux")("a program that is taken for etcd"
     const words = "run -p etcd --replicas 1 --clients 1 --warmup 0s --duration 200ms --out own";
     const { code, stdout, stderr } = await terminal.run(words.split(" "), folder, { replies: 1 });
     expect([code, stderr]).toEqual([0, ""]);
-    expect(stdout).toMatch(/^etcd 3\.4\.99 \(external, fsync\): seen by its clients alone$/m);
+    expect(stdout).toMatch(/^etcd 3\.4\.99 \(external, fsync\) .*only from its clients$/m);
     expect(stdout).toMatch(
       /^etcd \(external\) +[\d,.]+ +[\d.]+ ms +[\d.]+ ms +– +– +– +[\d.]+ % +– +–( +(load generator|–))?$/m,
     );

@@ -137,7 +137,7 @@ describe("paxbench run", () => {
     );
     expect(code).toBe(1);
     expect(stdout).toMatch(
-      /ledger: key "shared-key" position \d+: replica \d executed \d+\.\d+, but replica \d executed \d+\.\d+ there before/,
+      /\(ledger\) failed: key "shared-key" position \d+: replica \d executed \d+\.\d+, but replica \d executed \d+\.\d+ there before/,
     );
     const replay = /replay: paxbench (.*)$/m.exec(stdout)![1]!;
     const again = await inTerminal(`${replay} --out again --no-report`);

@@ -33,7 +33,7 @@ sampled(
   const options = { repliesInWarmup: 20, replies: 100 };
   const { code, stdout } = await runCommand(["run", ...`${flags} ${load}`.split(" ")], folder, options);
   expect(code).toBe(0);
-  expect(stdout).toMatch(/first leader S0[^]*\nleaders [^]*\nraft +S2 /);
+  expect(stdout).toMatch(/\nleaders [^]*\nraft +S0 [^]*\nraft +S2 /);
   const [{ faults, leader, leaders }] = readResult("out", folder).runs;
   expect(faults.maintenance).toMatchObject([
     { type: "snapshot", replica: 1, done: true, note },

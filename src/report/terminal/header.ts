@@ -59,9 +59,7 @@ export const scenarioNotes = (runs: readonly RunResult[]): string[] =>
   scenarioLines(runs).map(([name, line]) => `scenario ${name}: ${line}`);
 
 export const chosenFlags = (runs: readonly RunResult[]): string[] =>
-  distinct(
-    runs.flatMap(({ chosen }) => (chosen === undefined ? [] : `the plan was changed to fit your flags: ${chosen}`)),
-  );
+  distinct(runs.flatMap(({ chosen }) => (chosen === undefined ? [] : `chosen to fit your flags: ${chosen}`)));
 
 /**
  * A live run with a scenario cannot wait for the compiler, the repeats of a fault warm up for different times, and a crash

@@ -49,7 +49,7 @@ test("a store that loses writes is detected, and errors and remaining keys are r
     "--set reads=0.5 --conflict 1 --history",
   );
   expect(code).toBe(1);
-  expect(stdout).toMatch(/✗ linearizable/);
+  expect(stdout).toMatch(/✗ checks failed: linearizable/);
   expect(stdout).toMatch(
     /1 attempts ended in an error, the first: full[^]*could not be removed: they begin with paxbench\//,
   );
@@ -98,7 +98,7 @@ test("a write counts against the quota until a size has come that must include i
 
 test("a whole history finds lost writes though the load never reads", async () => {
   const { code, stdout } = await run(adapter.replace("store.set(key, value)", "{}"), "--history");
-  expect([code, stdout]).toEqual([1, expect.stringContaining("✗ linearizable")]);
+  expect([code, stdout]).toEqual([1, expect.stringContaining("✗ checks failed: linearizable")]);
 });
 
 test("the result names the member that leads, not the one that was asked to", async () => {

@@ -1,6 +1,7 @@
 /** Reads the printed ranking as a user does, and checks that its table, its rows and its advice agree. */
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
+import { readNames } from "../../../../src/report/series/names.ts";
 import { rankSummary } from "../../../../src/extras/studies/rank/summary.ts";
 import { rank, type Ranking } from "../../../../src/extras/studies/rank/rank.ts";
 import type { Row } from "../../../../src/extras/studies/rank/row.ts";
@@ -72,10 +73,12 @@ const nameOf = ({ protocol, leader, readBy }: Row): string => `${protocol} ${lea
 /** Returns the one line of the table that has all the combinations that a sentence recommends. */
 const lineIn = (sentence: string, lines: Record<string, string>[], sites: readonly string[]) => {
   const [, protocols, leaders = "none", reads = "log", mean] =
-    /(?:choose|next best is) (.+?)(?: with(?: the leader at (.+?))?(?: and)?(?: ([a-z, ]+) reads)?)?: ([\d.,]+) ms/.exec(
-      sentence,
+    /(?:choose|next best is) (.+?)(?: with(?: the leader at (.+?))?(?: and)?(?: <([a-z, <>]+)>)?)?: ([\d.,]+) ms/.exec(
+      Object.entries(readNames).reduce((text, [kind, name]) => text.replaceAll(name, `<${kind}>`), sentence),
     )!;
-  const [protocol, leader, kind] = [protocols!, leaders, reads].map((list) => list.split(/, | or /));
+  const [protocol, leader, kind] = [protocols!, leaders, reads].map((list) =>
+    list.replaceAll(/[<>]/g, "").split(/, | or /),
+  );
   const named = combinationsOf(
     { protocol: protocol!.join(", "), leader: leader!.join(", "), "read by": kind!.join("/") },
     sites,
