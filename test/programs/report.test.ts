@@ -47,7 +47,7 @@ test("only the answer's table is shown, until a link or printing opens the folds
   const page = await opened(1280);
   const tables = page.locator("table:visible");
   expect(await tables.count()).toBe(1);
-  expect(await page.locator(".answer b").allInnerTexts()).toEqual(["*600", "*550", "*400"]);
+  expect(await page.locator(".answer b").allInnerTexts()).toEqual(["*400", "*600", "*550"]);
   expect(await page.locator("#checks > summary").innerText()).toMatch(/^✓ .*linearizable/);
   for (const id of ["messages-by-conflict", "again"]) {
     await page.goto(new URL(`#${id}`, page.url()).href);
