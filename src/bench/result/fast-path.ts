@@ -23,7 +23,7 @@ export function fastPathNotes(
   });
   return [...Map.groupBy(found, ({ run }) => run.alwaysFast!.because)].map(([because, own]) => {
     const names = own.map(({ name }) => name);
-    if (series.some(({ name, runs }) => names.includes(name) && runs.some(({ paths }) => paths?.slow)))
+    if (series.some(({ name, runs }) => names.includes(name) && runs.some(usedSlowPath)))
       return `${names.join(", ")}: some runs were always on the fast path, because ${because}`;
     const remedy = remedyFor(own.map(({ run }) => run));
     return `${names.join(", ")}: always on the fast path, because ${because}. To see the slow path, use ${remedy}`;
@@ -39,9 +39,14 @@ export function fastPathRemark(runs: readonly RunResult[]): string {
   return `   (always so with ${run.replicas} replica${run.replicas === 1 ? "" : "s"}; try --replicas ${replicas})`;
 }
 
+/** In a live run, a late reply can send a rare command to the slow path. From this share on, the output still shows 100.0 %. */
+const nearlyAll = 0.9995;
+
+const usedSlowPath = ({ paths }: RunResult): boolean => !!paths?.slow && paths.fastRate < nearlyAll;
+
 /** Faults can force the slow path on any protocol. A workload without a conflict rate may have conflicts too. */
 const isAllFast = (runs: readonly RunResult[]): boolean =>
-  runs.every(({ paths }) => paths?.slow === 0) && runs.some(({ conflictRate }) => conflictRate?.measured !== 0);
+  runs.every((run) => run.paths && !usedSlowPath(run)) && runs.some(({ conflictRate }) => conflictRate?.measured !== 0);
 
 function remedyFor(runs: readonly RunResult[]): string {
   const { replicas, options = {} } = runs[0]!.alwaysFast!.unless;

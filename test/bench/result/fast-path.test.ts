@@ -39,3 +39,9 @@ test("the plan that the note names has five replicas", async () => {
   const { points } = await planSweep({ flags, typed: new Set(["protocol"]), vary: [], plan: "conflict-rate" }, ".");
   expect(new Set(points.map(({ plan }) => plan.replicas))).toEqual(new Set([5]));
 });
+
+test("a share that is printed as 100.0 % is explained, even if one command timed out", async () => {
+  expect(await explain("epaxos", 3, [], { paths: { fast: 99_999, slow: 1, fastRate: 0.99999 } })).toEqual([
+    expect.stringContaining("--replicas 5"),
+  ]);
+});
