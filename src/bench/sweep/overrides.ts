@@ -109,6 +109,15 @@ export const modulesOf = async (all: Merged, cwd: string): Promise<(Loaded | Loa
   return [...(await protocolsIn(flags.protocol, cwd)), ...workloads];
 };
 
+/** A plan's tables show its aliases, so users type them. But `-p` replaces the list that defines them. */
+export const refuseBareAliases = async (file: PlanFile, all: Merged, cwd: string): Promise<void> => {
+  for (const { alias, spec } of namedProtocols(withProtocols(all).protocol, cwd)) {
+    const defined = file.run.protocol?.find((item) => item.includes("=") && keyOf(item) === spec);
+    if (alias === null && defined !== undefined && (await protocolsIn([spec], cwd)).length === 0)
+      throw new UsageError(`--protocol ${spec}: this name is an alias in the plan; write it as ${defined}`);
+  }
+};
+
 /** Removes from a plan the settings of those protocols that the command line has replaced. */
 export const withoutAbsent = async (file: PlanFile, all: Merged, cwd: string): Promise<PlanFile> => {
   const own = file.axes.find(({ key }) => key === "protocol")?.texts ?? file.run.protocol;

@@ -24,6 +24,7 @@ import {
   merged,
   modulesOf,
   movedTo,
+  refuseBareAliases,
   refuseHiddenAxes,
   scaleKeys,
   timersIn,
@@ -131,6 +132,7 @@ const sweepWith = async (given: SweepFlags, loaded: PlanFile | null, cwd: string
   const isOption = ({ key }: Axis): boolean => key !== "protocol" && isOptionKey(key, shadowed);
   const options = [...typedAxes.filter(isOption).map(({ key }) => key), ...given.flags.set.map(keyOf)];
   const whole = merged(given, file, typedAxes);
+  if (file) await refuseBareAliases(file, whole, cwd);
   const modules = await modulesOf(whole, cwd);
   const fitting = file && withoutTyped(await withoutAbsent(file, whole, cwd), options, given.flags, modules);
   const all = merged(given, fitting, typedAxes);

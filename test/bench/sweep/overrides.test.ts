@@ -282,3 +282,10 @@ describe("flags never drop what a plan is about", () => {
   test("a list is refused for its value that does not fit", () =>
     expectUsageError(swept(saved({ topology: five }), { replicas: "5,7" }), "--replicas 7"));
 });
+
+test("the refusal of a plan's alias shows the form that keeps its settings", async () => {
+  const plan = saved({ protocol: ["raft", "careful=raft"], set: { "careful.preVote": true } });
+  await expect(swept(plan, { protocol: ["raft,careful"] })).rejects.toThrow(/ careful=raft$/);
+  const { points } = await swept(plan, { protocol: ["raft,careful=raft"] });
+  expect(valuesIn(points[0].plan, "preVote")).toEqual(["false", "true"]);
+});
