@@ -46,7 +46,7 @@ import { parseThreshold } from "../../bench/result/threshold.ts";
 import { ratios, whyUnranked } from "./ratios.ts";
 import { readPathTable } from "./read-paths.ts";
 import { figure, table, whole } from "./table.ts";
-import { failure, type Form, prose } from "./terminal.ts";
+import { failure, type Form, prose, terminalWidth } from "./terminal.ts";
 import { protocolNamer } from "../series/tolerance.ts";
 
 /** The answer of a run, and the reasons that it gives for naming no winner. */
@@ -143,7 +143,8 @@ export const thresholds = (runs: Runs): string[] => {
 const overview = (runs: Runs): string => {
   const sized = runs.some(({ paths }) => typeof paths?.requestsP50 === "number");
   const timed = runs.some(({ cpuMicrosPerOperation: cpu }) => cpu);
-  const relative = relativeSpeeds(byProtocol(runs));
+  // Scripts parse the tables of a pipe, where no release had a star before these numbers.
+  const relative = relativeSpeeds(byProtocol(runs), terminalWidth() < Infinity);
   const shown = medianTable("protocol", runs, [
     accidentColumn(runs),
     throughputColumn("ops/s", spreadCell),

@@ -172,7 +172,7 @@ test("repeats are one row, with the median, its range and the speed relative to 
   const from = lines.findIndex((line) => line.startsWith("protocol "));
   expect(lines.slice(from + 2, from + 5).map((line) => cells(line).slice(0, 3))).toEqual([
     ["protocol-0", "110 [100, 400]", "0.25"],
-    ["protocol-1", "440 [430, 500]", "*1.00"],
+    ["protocol-1", "440 [430, 500]", "1.00"],
     ["protocol-2", "396 [300, 431]", "~0.90"],
   ]);
   expectTexts([lines[from + 5]!], /throughput.*protocol-1.*~/);
@@ -193,7 +193,7 @@ test("an open loop compares latency, because the user has set its throughput", (
     (each) => ({ ...each, openLoop }) as RunResult,
   );
   const rows = linesOf(...runs).filter((line) => /^protocol-\d/.test(line));
-  expect(rows.slice(0, 2).map((line) => cells(line)[2])).toEqual(["*1.00", (1 / ((1.3 + 1.9) / 2)).toFixed(2)]);
+  expect(rows.slice(0, 2).map((line) => cells(line)[2])).toEqual(["1.00", (1 / ((1.3 + 1.9) / 2)).toFixed(2)]);
 });
 
 test("a repeat without replies is not left out of the median latency", () => {
