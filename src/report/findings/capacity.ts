@@ -99,13 +99,15 @@ function compared(all: readonly Capacity[]): string {
     reachedBound && reference.reachedBound ? "known" : "unknown",
   );
   const apart = known.filter(({ lead }) => lead.kind === "ahead" || lead.kind === "behind");
-  const open = known.filter((one) => !apart.includes(one));
+  const level = known.filter(({ lead }) => lead.kind === "level");
+  const open = known.filter(({ lead }) => lead.kind === "undecided");
   const isSingle = open.some(({ lead }) => lead.reason === "singleRun");
   const parts = [
     ...apart.map(
       (one, index) =>
         `${one.name} has ${estimateOf(one)} times${index === 0 ? ` the capacity of ${reference.name}` : ""}`,
     ),
+    level[0] && `${namesOf(level)} ${level.length > 1 ? "are" : "is"} level with ${reference.name}`,
     open[0] &&
       `${namesOf(open)} ${open.length > 1 ? "are" : "is"} ${tooClose} against ${reference.name}${isSingle ? ` (${doubtFor("singleRun", open[0].runs).verdict})` : ""}`,
   ];

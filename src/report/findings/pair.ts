@@ -2,7 +2,7 @@
 import { leadOf } from "../../bench/result/lead.ts";
 import { distinct } from "../list.ts";
 import type { Point } from "./points.ts";
-import { doubtOf, type Standing } from "./rank.ts";
+import { doubtOf, reasonsAmong, type Standing } from "./rank.ts";
 
 /** Each side has the name of one series, or those of several with the same curve. */
 export type Sides = readonly [readonly string[], readonly string[]];
@@ -12,12 +12,18 @@ export type Order = "ahead" | "behind" | "close" | "unranked";
 
 export interface PairOrder {
   readonly sides: Sides;
+  /** True if the runs could not decide the order at some point. Otherwise, sides that are close are level. */
+  readonly isOpen: boolean;
   readonly orders: readonly { readonly point: Point; readonly order: Order }[];
 }
 
 export function pairOrder(sides: Sides, axis: readonly Standing[]): PairOrder {
   const orders = axis.map((standing) => ({ point: standing.point, order: orderAt(sides, standing) }));
-  return { sides, orders };
+  const close = axis.filter((_, index) => orders[index]!.order === "close");
+  const isOpen = close.some(
+    ({ all }) => reasonsAmong(all.filter(({ name }) => sides.flat().includes(name))).length > 0,
+  );
+  return { sides, orders, isOpen };
 }
 
 function orderAt(sides: Sides, { all }: Standing): Order {
