@@ -79,7 +79,7 @@ function foldedSections(sections: readonly Section[], drawings: Drawings): Html 
 }
 
 const subjectNames: Readonly<Record<string, string>> = {
-  runs: "throughput, latency",
+  runs: "measurements",
   "open-loop": "offered load",
   nodes: "CPU use",
 };

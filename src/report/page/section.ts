@@ -21,7 +21,8 @@ export function rowsOf(section: Section): ReportFigure[][] {
   const shown = section.figures.filter(({ isShown }) => isShown && !section.isFolded);
   const tables = Math.sign(tablesIn(section, true).length);
   const rows = [...Map.groupBy(shown, (_, index) => Math.floor((index + tables) / 2)).values()];
-  return rows.filter((row, index) => index === 0 || row.length === 2);
+  // A sweep that needs a map has so many panels that one row fills the page.
+  return rows.filter((row, index) => index === 0 || (row.length === 2 && !section.answer?.isMap));
 }
 
 function figuresIn(section: Section, drawings: Drawings, isShown: boolean): Html[] {

@@ -88,8 +88,9 @@ figure svg { display: block; overflow: visible; }
 .all { display: none; }
 body:has(.protocols input:not(:checked)) .all { display: inline; }
 .answer, .answers { margin-bottom: 1rem; }
-.answer table { width: 100%; font-size: 1em; }
-.answer tr > :first-child { padding-left: 0; }
+.answer table { width: 100%; font-size: .95em; }
+.answer tr > * { padding: .35rem 0 .35rem .55rem; }
+.answer tr > :first-child { min-width: 5.5rem; padding-left: 0; }
 .answer p { margin: .3rem 0; }
 .protocols { display: flex; flex-wrap: wrap; gap: .3rem 1.2rem; font-size: 13px; }
 .protocols[hidden], .tip[hidden], .spot[hidden] { display: none; }
@@ -110,7 +111,6 @@ body:has(.protocols input:not(:checked)) .all { display: inline; }
   .said > p { font-size: 1.1em; }
   h2 { margin-top: 1.2rem; }
   .answer table { font-size: 13px; }
-  .answer tr > * { min-width: 0; padding: .3rem 0 .3rem .55rem; }
 }
 @media print {
   #protocols, .tip, .spot { display: none; }
