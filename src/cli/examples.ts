@@ -1,4 +1,4 @@
-/** What the examples of several commands share. The names of their protocols are data, because no code names one. */
+/** Defines examples that appear in several help pages. Protocol names come from a data file, because `src` must not name a protocol. */
 import { readFileSync } from "node:fs";
 
 export const { leaderless, withLeader } = JSON.parse(

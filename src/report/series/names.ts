@@ -43,5 +43,5 @@ export const hasSites = ({ topology, clientSites }: RunResult): boolean =>
 export const placeIn = (runs: readonly RunResult[]): "site" | "replica" =>
   runs.length > 0 && !runs.some(hasSites) ? "replica" : "site";
 
-/** Qualifies a latency in which each site has the same weight. */
+/** Returns the words for a latency that is computed for each site and then averaged. */
 export const averaged = (runs: readonly RunResult[]): string => `averaged over ${placeIn(runs)}s`;

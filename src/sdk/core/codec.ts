@@ -132,7 +132,7 @@ export const command: Codec<Command> = {
   }),
 };
 
-/** What a codec accepts. Only error messages need this. */
+/** Describes the values that a codec can encode, so that an error message can name the field that is wrong. */
 interface Shape {
   readonly expected: string;
   /** Returns each part of a value with its codec, and with its step in a path such as `.votes[2]`. */
