@@ -182,7 +182,7 @@ describe("single live runs", () => {
 
 test("among paired series that are too close to call, the star is on the best value that the table shows", () => {
   // One bad start pulls the paired ratio below 1, although the median is the higher one.
-  const runs = pairedRuns([[0.5, 1.2, 1.2, 1.2, 1.2, 0.9]]);
+  const runs = pairedRuns([[1.1, 0.5, 1, 1, 1, 1.1]]);
   const cells = answerOf(runs).parts[0].table.cells.slice(1);
   const valueOf = (mark) => Number(cells.find(([, cell]) => cell.startsWith(mark))[1].replaceAll(/\D/g, ""));
   expect(valueOf("*")).toBeGreaterThan(valueOf("~"));
