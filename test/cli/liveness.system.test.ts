@@ -20,7 +20,9 @@ sampled(test, ["sim", "inproc", "tcp"])(
     const flags = `--transport ${transport} --spares 1 --rate 20 --warmup 0s --duration 1s --scenario add.yaml --no-report`;
     const { code, stdout } = await runCommand(["run", "-p", protocol, ...flags.split(" "), "--out", transport], folder);
     expect(code).toBe(1);
-    expect(stdout).toMatch(/liveness: the change of members 0 1 2 → 0 1 2 3, requested at [\d.]+ s, did not complete/);
+    expect(stdout).toMatch(
+      /liveness failed: the change of members 0 1 2 → 0 1 2 3, requested at [\d.]+ s, did not complete/,
+    );
     const { runs } = JSON.parse(readFileSync(join(folder, transport, "result.json"), "utf8")) as ResultFile;
     expect(runs).toMatchObject([{ checks: { liveness: false, converged: true }, unknown: 0 }]);
   },
