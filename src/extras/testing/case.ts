@@ -8,7 +8,6 @@ import type { SimulationOutcome } from "../../hosts/sim/simulation.ts";
 import type { SimulationHooks } from "../../hosts/sim/world.ts";
 import { historyFindings, type Subject } from "../fuzz/run-case.ts";
 import { simulateProtocol, type TestRun } from "./simulation.ts";
-import { findingTitle } from "../../report/spacetime/finding.ts";
 import { plural } from "../../report/text.ts";
 
 /** A case passes if `failures` yields nothing. */
@@ -78,10 +77,10 @@ export function* checkedRun(
     { ...bounded(), ...hooks, ...(history && { history }) },
   );
   const { violations, failed, unknown, recorder, executedCommands, statuses } = outcome;
-  for (const { check, detail } of violations) yield `${findingTitle(check)}: ${detail}`;
+  for (const { check, detail } of violations) yield `${check}: ${detail}`;
   if (history !== null) {
     const { findings } = historyFindings(tested, history, undefined, { seed: 1, readBy: run.readBy });
-    for (const { kind, detail } of findings) yield `${findingTitle(kind)}: ${detail}`;
+    for (const { kind, detail } of findings) yield `${kind}: ${detail}`;
   }
   const open = failed + unknown;
   if (open > 0) {

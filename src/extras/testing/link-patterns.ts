@@ -8,7 +8,6 @@ import { evenTopology } from "../../cluster/network/topology.ts";
 import type { SimulationHooks } from "../../hosts/sim/world.ts";
 import { timeoutOf } from "./case.ts";
 import { simulateProtocol, type AnyProtocol } from "./simulation.ts";
-import { findingTitle } from "../../report/spacetime/finding.ts";
 
 /** The pairs of replicas whose link works, in both directions. All other links are cut. */
 export type LinkPattern = readonly (readonly [ReplicaId, ReplicaId])[];
@@ -84,7 +83,7 @@ export const serviceUnder = (
   return {
     state: completed === 0 ? "stopped" : longestStall > timeout ? "interrupted" : "serves",
     replies: completed,
-    violations: violations.map(({ check, detail }) => `${findingTitle(check)}: ${detail}`),
+    violations: violations.map(({ check, detail }) => `${check}: ${detail}`),
   };
 };
 

@@ -29,7 +29,6 @@ import { progressRunsFor } from "./progress-runs.ts";
 import { simulateProtocol, traceOf, type TestRun } from "./simulation.ts";
 import { takeoverCases } from "./takeovers.ts";
 import { conformanceRunsFor } from "./conformance-runs.ts";
-import { findingTitle } from "../../report/spacetime/finding.ts";
 
 export interface ConformanceCase {
   readonly name: string;
@@ -279,8 +278,8 @@ const progressCases = (subject: Subject, sizes: readonly number[], onRemark: OnR
     name,
     failures: function* () {
       const { findings, remarks = [] } = runCase(subject, run);
-      for (const { kind, detail } of remarks.slice(0, shown)) onRemark(`${findingTitle(kind)}: ${detail}`);
-      for (const { kind, detail } of findings) yield `${findingTitle(kind)}: ${detail}`;
+      for (const { kind, detail } of remarks.slice(0, shown)) onRemark(`${kind}: ${detail}`);
+      for (const { kind, detail } of findings) yield `${kind}: ${detail}`;
     },
   }));
 
@@ -299,13 +298,13 @@ const fuzzCases = (
       const draw = (within: CaseLimits): FuzzCase => timedCaseOf(subject, seed, within);
       const { findings, remarks = [] } = runCase(subject, draw(limits));
       const [[first], [remark]] = [findings, remarks];
-      if (remark !== undefined) onRemark(`seed ${seed}, ${findingTitle(remark.kind)}: ${remark.detail}`);
+      if (remark !== undefined) onRemark(`seed ${seed}, ${remark.kind}: ${remark.detail}`);
       if (first !== undefined) {
         const { finding, limits: smallest } = await shrink(draw, limits, first, attemptsAt(subject, first));
         throw new Error(
           failureText(
             name,
-            [`seed ${seed}, ${findingTitle(finding.kind)}: ${finding.detail}`],
+            [`seed ${seed}, ${finding.kind}: ${finding.detail}`],
             replayOf(typed, { seed, limits: smallest }),
           ),
         );
@@ -317,7 +316,7 @@ const fuzzCases = (
         throw new Error(
           failureText(
             name,
-            [`seed ${seed}, ${findingTitle(other.kind)}: ${other.detail}`],
+            [`seed ${seed}, ${other.kind}: ${other.detail}`],
             replayOf(typed, { seed, limits: inSteps }),
           ),
         );
