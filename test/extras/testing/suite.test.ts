@@ -60,7 +60,7 @@ describe("a suite", () => {
     const name = "a leader that dies and comes back from its journal";
     expect(await resultOf(cases, name)).toMatch(
       new RegExp(
-        `^${name}\n  same order: .*(\n  .*)*\n  replay: paxbench test -p file:.*sequencer\\.mjs --only '${name}'$`,
+        `^${name}\n  ledger: .*(\n  .*)*\n  replay: paxbench test -p file:.*sequencer\\.mjs --only '${name}'$`,
       ),
     );
   });
@@ -129,7 +129,7 @@ describe("a suite", () => {
       "a replica that stays behind, and asks what it says of itself",
       "three replicas",
       deaf,
-      /^ {2}same final state: replica 2 ended with 0 keys, 0{16} \(place 2\), replica 0 with .* \(place 0\)$/m,
+      /^ {2}converged: replica 2 ended with 0 keys, 0{16} \(place 2\), replica 0 with .* \(place 0\)$/m,
     ],
     [
       "a leader that changes though nothing is wrong",
@@ -162,7 +162,7 @@ describe("a suite", () => {
     const more = "validate(replicas) { if (replicas < 4) throw new UsageError('too few'); },";
     const cases = await suiteOf(sequencer({ more }));
     expect(await resultOf(cases, "another first leader")).toBe("passed");
-    expect(await resultOf(cases, "the whole cluster down and up again")).toMatch(/same order: /);
+    expect(await resultOf(cases, "the whole cluster down and up again")).toMatch(/ledger: /);
   });
 
   it.each([
