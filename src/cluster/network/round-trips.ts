@@ -25,7 +25,7 @@ export interface LoadSite {
 export const oneRegionMs = 5;
 /** Long round trips may differ by this share through noise alone. */
 const noise = 0.05;
-/** A generator within this many ms of a replica is at its site. The simulator takes that way for 0 ms. */
+/** A generator within this many ms of a replica is at its site. The simulator treats that delay as 0 ms. */
 const oneSiteMs = 2;
 
 const isBeside = (row: readonly number[], replica: ReplicaId): boolean => row[replica]! <= oneSiteMs;
@@ -51,17 +51,18 @@ export function roundTripsOf(
   const isLan = rows.every((row) => members.every((to) => row[to]! <= oneRegionMs || row[to] === Infinity));
   const areAllAlike =
     heard.every((a) => heard.every((b) => inOneRegion(a, b))) &&
+    members.every((a) => members.every((b) => (between(a, b) ?? 0) <= oneRegionMs)) &&
     isAboutAsNear(Math.max(...shortest), Math.min(...shortest));
   const isSpread = silentLoads.length > 0 || isLan || areAllAlike;
   const origins = [...replicas];
   const loads = (isSpread ? [] : rows).flatMap((row, load) => {
     const sorted = replicas.toSorted((a, b) => row[a]! - row[b]! || a - b);
     const first = sorted.find((to) => members.includes(to))!;
-    // The round trips to the replicas of one region differ by noise, however much, which must not choose among them.
+    // Replicas in one region count as equally near, because differences between their round trips are noise.
     const near = members.filter(
       (to) => row[to]! < Infinity && (isAboutAsNear(row[to]!, row[first]!) || inOneRegion(first, to)),
     );
-    // A generator beside a member leaves those further away to the generators beside them.
+    // A generator at a member's site does not ask members at other sites that have their own generator.
     const asked = near.filter(
       (to) => !isBeside(row, first) || isBeside(row, to) || !rows.some((other) => isBeside(other, to)),
     );
