@@ -82,9 +82,9 @@ export async function flagHint(typed: string, flags: Flags, argv: readonly strin
   const choice = name.replace(/^simulat\w+$/, "sim");
   const chooser = flagWithValues([choice], flags);
   if (chooser !== undefined) return meant(`${spelling(chooser)} ${choice}`);
-  const option = optionMeantBy(name) ?? spelled(name, await optionNames());
-  if ("set" in flags && option !== undefined)
-    return meant(`--set ${option}=${value}${option === "reads" && Number(value) > 1 ? "%" : ""}`);
+  const option = ("conflict" in flags ? optionMeantBy(name) : undefined) ?? spelled(name, await optionNames());
+  const isPercentage = option === "reads" ? Number(value) > 1 : option === "packetLoss" && Number(value) > 0.5;
+  if ("set" in flags && option !== undefined) return meant(`--set ${option}=${value}${isPercentage ? "%" : ""}`);
   if ("duration" in flags && valuesOfFlag("plan", "").includes(name)) return meant(`paxbench sweep --plan ${name}`);
   if ("duration" in flags && ["vary", "plan", "resume"].includes(name)) return meant(`paxbench sweep ${typed}`);
   return didYouMean(

@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { builtIn } from "../bench/plan/catalog.ts";
 import { variedFlags } from "../bench/sweep/vary.ts";
-import { listPlugins, resolvePlugin } from "../hosts/plugins/modules.ts";
+import { builtInPlugin, listPlugins, loadWorkload, resolvePlugin } from "../hosts/plugins/modules.ts";
 import { protocolSets } from "../hosts/plugins/protocol-sets.ts";
 import { parseList, spelled } from "../sdk/core/spelling.ts";
 import { didYouMean } from "../sdk/text/did-you-mean.ts";
@@ -37,7 +37,10 @@ export function unknownCommand(name: string, rest: readonly string[]): string {
   if (name.startsWith("-")) {
     // A folder may be named like a command.
     const at = rest.findIndex((word, index) => commands.includes(word) && (rest[index - 1] ?? name) !== "--out");
-    const words = [rest[at] ?? "run", name, ...rest.filter((_, index) => index !== at)];
+    const typo = rest.length === 0 ? didYouMean(name, ["--version", "--help"]) : "";
+    if (typo !== "") return `no flag ${name}${typo}`;
+    const isSweep = [name, ...rest].some((word) => /^--(?:plan|vary|resume)\b/.test(word));
+    const words = [rest[at] ?? (isSweep ? "sweep" : "run"), name, ...rest.filter((_, index) => index !== at)];
     return `the command must come first, as in paxbench ${words.map(quoted).join(" ")}`;
   }
   const use = useOf(name, {});
@@ -62,10 +65,15 @@ export async function misplacedName(
       ? parseList(value).every((name) => valuesOfFlag(flag, "").includes(name) && !existsSync(name))
       : !["machine", "cluster", "data", "replay"].includes(flag) && !value.includes("/"),
   );
+  const workload = given.find(([flag]) => flag === "workload")?.[1] ?? "";
+  // A workload's property may have the name of a flag.
+  const properties = listPlugins("workload").includes(workload)
+    ? (await loadWorkload(builtInPlugin("workload", workload))).properties?.options
+    : undefined;
   for (const [flag, value] of given) {
     let use: string | undefined;
     if (kinds.has(flag)) for (const name of parseList(value)) use ??= await asBuiltInName(flag, name, flags);
-    else if (!isAllBuiltIn) continue;
+    else if (!isAllBuiltIn || Object.hasOwn(properties ?? {}, value.split("=")[0]!)) continue;
     else if (flag === "set" || flag === "vary") use = await asOption(flag, value, flags);
     else if (isVaried(flag) && !protocolSets.has(value)) use = useOf(value, flags);
     if (use !== undefined) return `--${flag} ${value}: ${use}`;
@@ -112,7 +120,7 @@ function isPlugin(flag: string, name: string): boolean {
 async function asOption(flag: "set" | "vary", setting: string, flags: Flags): Promise<string | undefined> {
   const [key = "", value = "VALUE"] = setting.split("=");
   if (spelled(key, await optionNames()) !== undefined) return undefined;
-  const option = optionMeantBy(key);
+  const option = "conflict" in flags && optionMeantBy(key);
   const instead = option ? `--${flag} ${option}=${value}` : "topology" in flags && evenTopology(key, value);
   if (instead) return `no option ${key} (did you mean ${instead}?)`;
   const own = spelled(key, Object.keys(flags));

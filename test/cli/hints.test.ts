@@ -33,6 +33,7 @@ test.each([
   ["run --latency 0.1s", "--topology even-100ms"],
   ["sweep --rtt 10ms,0.1s", "--topology even-10ms,even-100ms"],
   ["run --read-percent 90", "reads=90%"],
+  ["rank --loss 1", "packetLoss=1%"],
   ["run --rtt 30", "--topology even-30ms"],
   ["run --value-size 4KiB", "--set valueBytes=4KiB"],
   ["run --election-timeout 300", "--set electionTimeout=300"],
@@ -144,4 +145,18 @@ test.each([
 ])("%s is only asked whether it means %s", async (line, meant) => {
   const { name, flags, words } = parsed(line);
   expect(await misplacedName(name, flags, words)).toContain(meant);
+});
+
+test("a hint does not lead to a second error", async () => {
+  expect(unknownCommand("--plan", ["conflict-rate"])).toContain("paxbench sweep --plan conflict-rate");
+  expect(unknownCommand("--verison", [])).toContain("--version");
+  const { flags, words } = parsed("serve --size 5");
+  expect(await flagHint("--size", flags, words)).not.toContain("valueBytes");
+});
+
+test("a workload's property is not blamed for another flag's error", async () => {
+  const { name, flags, words } = parsed(
+    "run --workload ycsb --set workload=site.ycsb.workloads.CoreWorkload --clients 0",
+  );
+  expect(await misplacedName(name, flags, words)).toBeUndefined();
 });
