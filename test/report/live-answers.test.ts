@@ -3,6 +3,7 @@ import { compareResults } from "../../src/bench/result/comparison.ts";
 import { sharedCoresNote, slowCoresNote } from "../../src/bench/result/cores.ts";
 import { leadOf, sampleOf } from "../../src/bench/result/lead.ts";
 import type { RunResult } from "../../src/bench/result/result.ts";
+import { spoken } from "../../src/report/figures/labels.ts";
 import { siteMeanMeasure } from "../../src/report/series/measures.ts";
 import { doubtsIn } from "../../src/report/series/subtitle.ts";
 import { answerOfRun, answersOf } from "../../src/report/terminal/answer.ts";
@@ -186,4 +187,9 @@ test("among paired series that are too close to call, the star is on the best va
   const cells = answerOf(runs).parts[0].table.cells.slice(1);
   const valueOf = (mark) => Number(cells.find(([, cell]) => cell.startsWith(mark))[1].replaceAll(/\D/g, ""));
   expect(valueOf("*")).toBeGreaterThan(valueOf("~"));
+});
+
+test("a panel's title counts clients per replica in a LAN, also if their number has a comma", () => {
+  const series = [{ runs: [{ result: run(0, { topology: null, varied: { clients: 2000 } }) }] }];
+  expect(spoken("2,000 clients per site", series)).toMatch(/ clients per replica$/);
 });

@@ -28,7 +28,7 @@ export function spoken(panel: string, series: readonly Series[]): string {
   const runs = series.flatMap((one) => one.runs.map(({ result }) => result));
   const varied = runs.flatMap((run) => Object.entries(run.varied ?? {}));
   const names = new Map(varied.map(([key, value]) => [panelName({ [key]: value }), valueNamed(key, value, runs)]));
-  return panel.replaceAll(/[^,: ][^,:]*/g, (part) => names.get(part) ?? part);
+  return panel.replaceAll(/[^,: ](?:[^,:]|,(?=\d))*/g, (part) => names.get(part) ?? part);
 }
 
 /** Returns an expression that gives each of `values` its own result. */

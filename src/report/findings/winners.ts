@@ -1,7 +1,7 @@
 /** Writes a cell of the map of winners, for the table and for the figure. */
 import { isGeneratorLimited } from "../../bench/result/caveats.ts";
 import { tooClose } from "../series/names.ts";
-import { leadIn, type Standing } from "./rank.ts";
+import { leadIn, type Standing, whyUndecided } from "./rank.ts";
 import { list, range } from "./words.ts";
 
 export interface Winners {
@@ -29,7 +29,8 @@ const signs = [
 export function winnersOf(standing: Standing): Winners {
   const { best, behind, doubt } = standing;
   const ratio = leadIn(standing)?.ratio;
-  const names = best.length > 1 && behind.length === 0 ? tooClose : list(best.map(({ name }) => name));
+  const tie = best.some((one) => whyUndecided(standing, one)) ? tooClose : "all level";
+  const names = best.length > 1 && behind.length === 0 ? tie : list(best.map(({ name }) => name));
   return {
     who: doubt === null ? names || "none" : "",
     lead: ratio === undefined || ratio === Infinity ? "" : leadText(ratio),
@@ -44,7 +45,7 @@ const leadText = (ratio: number): string =>
 export const keyOfMap = (all: readonly Standing[]): string[] => [
   ...(all.some(leadIn) ? ["Numbers give the difference from the next best."] : []),
   ...(all.some(({ best, behind }) => best.length > 1 && behind.length > 0)
-    ? [`Between the protocols in one cell, it is ${tooClose}.`]
+    ? [`The protocols in one cell are level, or ${tooClose}.`]
     : []),
   ...signs.flatMap(({ sign, meaning, applies }) => (all.some(applies) ? `${sign} ${meaning}` : [])),
 ];
