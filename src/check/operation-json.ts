@@ -40,7 +40,7 @@ export const answeredOf = (asked: Access, value: unknown, line: number): Value =
   const repeated = argumentOf(asked);
   if (value !== null && value !== undefined && value !== repeated && textOf(value) !== textOf(repeated)) {
     reject(
-      `ok of ${f} has value ${json(value)}; it must repeat what it invoked on line ${line}, ${json(repeated)}, or null`,
+      `ok of ${f} has value ${json(value)}; it must repeat what it invoked on line ${line}, ${json(repeated)}, or be null`,
     );
   }
   return null;

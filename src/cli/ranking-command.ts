@@ -38,7 +38,7 @@ export function rankingLine(result: ResultFile, jobs: readonly Job[], words: rea
     return (isWarm ? inWarmProcesses : start) + (durationMs ?? run.durationMs) / 1000;
   });
   const total = repeats * seconds.reduce((sum, each) => sum + each, 0);
-  // The folder is taken, and a page or a profile is about a single run.
+  // The new command needs its own --out, and --watch and --cpu-prof apply only to single runs.
   const kept = withoutFlags(words, ["out", "repeat", "cpu-prof", ...watchFlags]);
   return `to rank them, in about ${roughly(total)}: paxbench ${kept.map(quoted).join(" ")} ${flags}`;
 }

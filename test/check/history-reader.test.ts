@@ -240,7 +240,7 @@ describe("what is wrong, where, and what is allowed", () => {
     [
       "one that wrote something else",
       [invoke("txn", [["w", "x", 1]], { key: null }), ok("txn", [["w", "x", 2]], { key: null })],
-      "h.jsonl:2: ok of write has value 2; it must repeat what it invoked on line 1, 1, or null",
+      "h.jsonl:2: ok of write has value 2; it must repeat what it invoked on line 1, 1, or be null",
     ],
     [
       "one without results",
@@ -321,7 +321,7 @@ describe("what is wrong, where, and what is allowed", () => {
     [
       "another value",
       [invoke("write", 1), ok("write", 2)],
-      "h.jsonl:2: ok of write has value 2; it must repeat what it invoked on line 1, 1, or null",
+      "h.jsonl:2: ok of write has value 2; it must repeat what it invoked on line 1, 1, or be null",
     ],
     ["a delete of a value", [invoke("delete", 1)], "h.jsonl:1: invoke of delete has value 1; allowed: null"],
     [

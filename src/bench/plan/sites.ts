@@ -81,7 +81,7 @@ export const cloudOf = (typed: string): TopologyFile => {
   if (similar.length === 0)
     throw refusal(
       typed,
-      `these are not regions of AWS, GCP or Azure${otherFlagHint(names)}; name regions from paxbench list topologies, such as us-east-1, or the sites of --topology NAME|FILE`,
+      `these are not regions of AWS, GCP or Azure${otherFlagHint(names)}; use regions such as us-east-1 (see paxbench list topologies), or add --topology NAME|FILE`,
     );
   // Without a topology, the user has no list that a number could refer to.
   const number = names.find((each) => parseWhole(each) !== undefined);

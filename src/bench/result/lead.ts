@@ -54,7 +54,7 @@ export interface Sample {
 
 /** Reports treat a smaller relative difference as a tie, and only repeats can show one. */
 export const notable = 0.05;
-/** This is the smallest difference that single live runs between near sites show, and also clients in lockstep. */
+/** The smallest relative difference that counts between single live runs with low latency, or between simulations whose clients send in lockstep. */
 export const shownByOne = 0.2;
 /** The machine adds a few varying ms. From this latency on they matter less, so a smaller margin is enough; see docs/accuracy.md. */
 export const betweenRegions = { latencyMs: 50, margin: 0.1 };

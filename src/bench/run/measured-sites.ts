@@ -7,7 +7,7 @@ import type { MeasuredDistances } from "../result/prediction.ts";
 
 export const topologyFile = "topology.json";
 
-/** This survives the rounding of each direction to whole µs. */
+/** This is added to a round trip to break a tie. It is large enough to survive rounding to whole µs. */
 const tieBreakMs = 0.01;
 
 export class MeasuredSites {

@@ -11,7 +11,7 @@ inferred:
   - "execution=hold: EPaxos executes each cycle of dependencies as a whole, and old commands go first, as in the paper"
 differs:
   - "Generalized Paxos is not implemented"
-  - "Mencius imbalanced: EU has no clients, whereas the paper's send at half the rate there, so its bar is left out"
+  - "Mencius imbalanced: EU has no clients here. In the paper, its clients send at half the rate, so we leave out its bar"
 tolerance: { share: 0.1, why: "the paper's own talk shows another run of this setup that is off by up to 25 ms; processing is not simulated" }
 unit: ms
 x: site

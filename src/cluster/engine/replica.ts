@@ -21,6 +21,6 @@ export const replicaOf = (
   const missing = needed.find((method) => typeof replica?.[method] !== "function");
   if (missing !== undefined) throw new TypeError(`${name}: what create returns has no method ${missing}`);
   const later = needed.find((method) => replica[method]!.constructor.name === "AsyncFunction");
-  if (later !== undefined) throw new TypeError(`${name}: ${later} makes a promise; it must be synchronous`);
+  if (later !== undefined) throw new TypeError(`${name}: ${later} is asynchronous; it must be synchronous`);
   return replica;
 };

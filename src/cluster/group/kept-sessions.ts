@@ -13,10 +13,7 @@ export class KeptSessions {
   renewed(replica: ReplicaId, renewal: string, generation: number, kept: readonly LatestRequest[]): string | null {
     const outdated = kept.find(({ sequence }) => sequence < firstSequenceOf(generation + 1 - keptGenerations));
     if (outdated !== undefined) return `it still keeps ${this.#textOf(outdated)}, although that has expired`;
-    const state = new Set([
-      ...kept.map((each) => this.#textOf(each)),
-      `${generation} as the number of times that old client sessions were cleaned up`,
-    ]);
+    const state = new Set([...kept.map((each) => this.#textOf(each)), `a session cleanup count of ${generation}`]);
     if (!this.#states.has(renewal)) this.#states.set(renewal, { by: replica, state });
     const first = this.#states.get(renewal)!;
     const [difference] = state.symmetricDifference(first.state);

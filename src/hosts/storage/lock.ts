@@ -11,7 +11,7 @@ import { makeFolder } from "./journal.ts";
 /** Locks the folder until this process ends, however it ends. Throws a `UsageError` if another process holds the lock. */
 export const lockFolder = async (
   folder: string,
-  taken = `${folder}: another replica that runs has its journal there; give each its own folder`,
+  taken = `${folder}: another running replica has its journal there; give each its own folder`,
 ): Promise<void> => {
   try {
     makeFolder(folder);

@@ -163,7 +163,7 @@ export const parseSettings = (set: readonly string[]): Map<string, string> => {
   for (const setting of set) {
     const [, name, text] = /^([^=]+)=(.*)$/.exec(setting)?.map((part) => part.trim()) ?? [];
     if (name === undefined || text === undefined)
-      throw new UsageError(`--set ${setting}: give a name and a value, as in --set batch=64`);
+      throw new UsageError(`--set ${setting}: write it as --set NAME=VALUE`);
     if (settings.has(name)) throw new UsageError(`--set ${setting}: ${name} is given twice`).about(name);
     settings.set(name, text);
   }

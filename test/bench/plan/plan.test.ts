@@ -91,11 +91,7 @@ describe("a mistake is told in one line that says what, where, and what is allow
       { set: ["heartbeat=soon"] },
       /^raft: heartbeat=soon: allowed: milliseconds, a whole number in 1\.\./,
     ],
-    [
-      "an option without value",
-      { set: ["heartbeat"] },
-      /^--set heartbeat: give a name and a value, as in --set batch=64$/,
-    ],
+    ["an option without value", { set: ["heartbeat"] }, /^--set heartbeat: write it as --set NAME=VALUE$/],
     ["an option given twice", { set: ["batch=1", "batch=2"] }, /^--set batch=2: batch is given twice$/],
     ["options that contradict each other", { set: ["heartbeat=500", "electionTimeout=400"] }, /electionTimeout/],
     [

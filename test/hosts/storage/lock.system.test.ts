@@ -20,7 +20,7 @@ beforeEach(() => {
 });
 
 const lock = fileURLToPath(new URL("../../../src/hosts/storage/lock.ts", import.meta.url));
-const refused = /^\S+\/replica-0: another replica that runs has its journal there; give each its own folder$/;
+const refused = /^\S+\/replica-0: another running replica has its journal there; give each its own folder$/;
 
 /** Another process that wants the folder, gets it or not, and is killed. */
 const other = (path: string, platform: string = process.platform): string =>

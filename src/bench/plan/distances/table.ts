@@ -91,7 +91,7 @@ const withAllSites = (rows: readonly Row[]): readonly Row[] => {
   const [headings, labels] = [head.cells.slice(1), body.map(({ cells }) => cells[0]!)];
   const [isUpper, isLower] = [isAhead(labels, headings), isAhead(headings, labels)];
   if (!isUpper && !isLower) return rows;
-  // A whole matrix has such names too if the row of a renamed site has moved. Its two names then meet in a zero.
+  // A full matrix also looks like this if one site's row was renamed and moved. The corner cell is then that site's zero delay to itself.
   const corner = isUpper ? body[0]!.cells.at(-1) : body.at(-1)!.cells[1];
   const isWhole = body.every(({ cells }) => cells.filter(isDelay).length === headings.length);
   if (isWhole && quantityOf(corner!)?.value === 0) return rows;

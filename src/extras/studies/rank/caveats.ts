@@ -45,7 +45,7 @@ function nearSites({ choice }: Ranking, advised: readonly Group[]): string[] {
   const merged = (site: string): string => (neighbours.has(site) ? merged(neighbours.get(site)!) : site);
   const { sites } = choice.flagsAt(choice.regions.map(merged));
   return [
-    `These sites are close together, but count as separate regions: ${pairs.join("; ")}. If they can fail together, give them one name: --sites ${quoted(sites!)}`,
+    `These sites are close together, but count as separate regions: ${pairs.join("; ")}. If they can fail together, give them one name, which also merges their clients: --sites ${quoted(sites!)}`,
   ];
 }
 

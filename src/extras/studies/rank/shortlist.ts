@@ -67,7 +67,7 @@ export class Shortlist<T> {
     });
   }
 
-  /** Behind the first few, one bad loss rules an offer out. With many replicas, stopping there saves most of the search's time. */
+  /** A candidate outside the first few is kept only if it does better after a region fails. Stopping at the first failure in which it does not saves most of the search's time. */
   #isOutdone(key: Key, eachLoss: () => Generator<Estimate>): boolean {
     const ahead = this.#entries.filter((entry) => compare(entry.key, key) < 0);
     const lowest = Math.min(...ahead.map(({ afterLoss }) => afterLoss));

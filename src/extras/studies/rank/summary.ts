@@ -44,9 +44,7 @@ export const rankSummary = (
   const notes = [
     ...abbreviations,
     ...(namesPlacement ? placementsIn(shown).map((sites, index) => `P${index + 1}: replicas at ${sites}`) : []),
-    ...(plan.typed.sites === undefined || !differOnlyInOrder(shown)
-      ? []
-      : ["a protocol that forms a chain uses the replicas in the order shown"]),
+    ...(plan.typed.sites === undefined ? [] : ["a protocol that forms a chain uses the replicas in the order shown"]),
     ...legend(shown, ranking),
     ...targetLegend(plan, shown),
     ...(!isBrief && rows.some((row) => row.wasSimulated && plan.harness.think === 0 && row.replay!.includes("think="))
@@ -151,9 +149,6 @@ const hasRuns = (groups: readonly Group[]): boolean => groups.some(({ row }) => 
 const placementIn = ({ row }: Group): string => regionsIn(row.placement).join(", ");
 
 const placementsIn = (groups: readonly Group[]): string[] => distinct(groups.map(placementIn));
-
-const differOnlyInOrder = (groups: readonly Group[]): boolean =>
-  distinct(groups.map(({ row }) => row.placement.toSorted().join())).length < placementsIn(groups).length;
 
 const legend = (groups: readonly Group[], { by }: Ranking): string[] => {
   const p99 = hasRuns(groups) || by === "p99" ? "; p99: the highest p99 of any site" : "";

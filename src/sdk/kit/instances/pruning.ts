@@ -16,7 +16,7 @@ export const executionOptions = {
     ...oneOf(
       "prune",
       ["prune", "hold"],
-      "how to keep a command from waiting for ever newer ones: by ignoring dependencies that are ordered after it (prune), or by delaying new commands (hold)",
+      "how to keep a command from waiting for an endless chain of newer ones: by ignoring dependencies that are ordered after it (prune), or by delaying new commands (hold)",
     ),
     tries: ["hold"] as const,
     former: "hold" as const,
