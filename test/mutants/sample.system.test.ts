@@ -19,7 +19,7 @@ test(
           "run -p multipaxos --transport sim --conflict 0.5 --duration 400ms --warmup 0s --out stale",
         );
         expect(code).toBe(1);
-        expect(stdout).toMatch(/^ {2}linearizable: key "shared-key"/m);
+        expect(stdout).toMatch(/^ {2}the check linearizable failed: key "shared-key"/m);
         const { runs } = JSON.parse(readFileSync(join(folder, "stale/result.json"), "utf8")) as ResultFile;
         const { checks, sample, files } = runs[0]!;
         expect(Object.entries(checks).filter(([, verdict]) => verdict === false)).toEqual([

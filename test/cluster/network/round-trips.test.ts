@@ -121,6 +121,7 @@ test("each client is held by one generator, which is at its site, and each site 
 });
 
 test("distant replicas do not count as one data centre if only one of them answers the generator", () => {
-  const trip = (from: number, to: number) => (from === 3 ? [20, null, null][to] : 80);
+  const row = [20, null, null];
+  const trip = (from: number, to: number) => (from === 3 ? row[to] : 80);
   expect(roundTripsOf({ replicas: 3, loads: 1 }, [0, 1, 2], trip).loads).toMatchObject([{ nearest: [0, 1, 2] }]);
 });
