@@ -19,6 +19,16 @@ test.each([
   expect(answers.flatMap(verdictsIn)).toMatchObject([{ best: "A", next: "B" }]);
 });
 
+test("each kind of read keeps its released files beside the common answer", () => {
+  const result = resultOf(run(1, { readBy: "lease" }), run(0, { readBy: "log", ownReads: true }));
+  const sections = sectionsOf(sourceOf(result)).map(({ tables, isFolded }) => [tables[0].name, isFolded]);
+  expect(Object.fromEntries(sections)).toEqual({
+    points: false,
+    "points,read-by=lease": true,
+    "points,read-by=log": true,
+  });
+});
+
 test.each(["mean", "p50", "p99"])("a run without distances has its %s beside runs with several sites", (which) => {
   const local = localRun(0, 1, { simulated: true, varied: { replicas: 1 } });
   const { table } = partOf(decidedBy(`siteMean.${which}`, [local, run(0, { varied: { replicas: 5 } })]));

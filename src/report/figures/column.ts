@@ -63,18 +63,19 @@ const usualHeight = 340;
 
 export type RowFigure = Drawn & { readonly spec: TopLevelSpec };
 
-/** Draws neighbours on the page with one height. That of axes and legends is known only afterwards, so each is measured first. */
-export async function inRow(figures: readonly ReportFigure[]): Promise<RowFigure[]> {
-  const least: number[] = [];
-  for (const { spec } of figures) least.push(sizeOf((await toSvgs(spec)).bare).height - screen.stretch);
+export const asSpecified = async ({ spec }: ReportFigure): Promise<RowFigure> => ({ spec, ...(await toSvgs(spec)) });
+
+/** Draws neighbours on the page with one height. That of axes and legends is known only afterwards, so it is taken from a `first` drawing of each. */
+export async function inRow(figures: readonly ReportFigure[], first: readonly Drawn[]): Promise<RowFigure[]> {
+  const least = first.map(({ bare }) => sizeOf(bare).height - screen.stretch);
   const height = Math.max(usualHeight, ...least);
   const drawn = [];
   for (const [index, figure] of figures.entries()) {
     const stretch = height - least[index]!;
-    const first = await onScreen(figure, stretch);
+    const tried = await onScreen(figure, stretch);
     // The title of an axis may have reached beyond the plot that was measured.
-    const lacking = height - sizeOf(first.bare).height;
-    drawn.push(Math.abs(lacking) <= 1 ? first : await onScreen(figure, stretch + lacking));
+    const lacking = height - sizeOf(tried.bare).height;
+    drawn.push(Math.abs(lacking) <= 1 ? tried : await onScreen(figure, stretch + lacking));
   }
   return drawn;
 }

@@ -78,7 +78,7 @@ export function eventNotes(series: readonly Series[]): string[] {
   };
   return [
     ...sentence("faults", "Red shading marks a fault"),
-    ...sentence("requests", "Purple shading marks an operator's request"),
+    ...sentence("requests", "Purple marks an operator's request"),
     ...sentence("elections", "A dotted line marks the election of a new leader"),
   ];
 }

@@ -143,7 +143,7 @@ export function numericAxis(key: string, xs: readonly number[], runs: readonly R
     labelExpr: labelled(isInPercent(key) ? ".6~%" : ",~r"),
     labelOverlap: "greedy" as const,
     labelSeparation: 4,
-    ...(xs.length <= 12 && (doubling || timeNamed(key, runs) === null) ? { values: [...xs] } : {}),
+    ...(xs.length <= 12 && (doubling || timeNamed(key, runs) === null) ? { values: [...xs] } : { tickCount: 5 }),
   };
   const scale = doubling
     ? { type: "log" as const, base: 2 }

@@ -29,10 +29,11 @@ export function keyOfMarks(columns: readonly Standing[], said?: Standing): strin
   const undecided = `${marks.undecided} ${tooClose} against the best`;
   const flaws = distinct(columns.flatMap(({ flawed }) => flawed.map(({ flaw }) => flaw!)));
   const doubts = columns.flatMap(({ doubt }) => (doubt && !known.includes(doubt.reason) ? doubtText(doubt) : []));
+  const isRanked = columns.some(({ best }) => best.length > 0);
   return [
-    ...(columns.some(({ best }) => best.length > 0) ? [bestNote] : []),
+    ...(isRanked ? [bestNote] : []),
     ...(reasons.length > 0 ? [undecided + (why.length > 0 ? `: ${why.join(". Elsewhere: ")}` : "")] : []),
     ...flaws.map((flaw) => `${marks.flawed} ${doubtFor(flaw, runs).verdict}`),
-    ...distinct(doubts).map((doubt) => `columns without ${marks.best}: ${doubt}`),
+    ...distinct(doubts).map((doubt) => `${isRanked ? `columns without ${marks.best}` : "not ranked"}: ${doubt}`),
   ];
 }

@@ -135,3 +135,6 @@ function usualMeasure(runs: readonly RunResult[]): string {
   // Paired runs store the ratios of their medians.
   return runs.some(({ pairing }) => pairing) ? "response.p50" : "siteMean.mean";
 }
+
+/** Returns the metric of the outage, if any of these runs had a failure. */
+export const outagesOf = (runs: readonly RunResult[]): Metric[] => (runs.some(hadFailure) ? [metricFor(runs)] : []);

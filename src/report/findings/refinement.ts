@@ -7,7 +7,7 @@ import { stylesOf } from "../series/style.ts";
 import { refinedAxis } from "../series/sweep.ts";
 import { areTimes, msOf, withMs } from "../series/times.ts";
 import { changes, crossings, type Crossover } from "./crossed.ts";
-import { hadFailure, latencies, type Metric, metricFor, ratesOf } from "./metrics.ts";
+import { latencies, type Metric, outagesOf, ratesOf } from "./metrics.ts";
 import { byPanel, type Point, pointsOf, runsAt, withoutBaselines } from "./points.ts";
 
 /** Crossings are narrowed to this share of the axis. */
@@ -41,7 +41,7 @@ export function crossingSentences(result: ResultFile): string[] {
 /** After a failure, the longest wait decides the answer. */
 function metricsOf(points: readonly Point[]): Metric[] {
   const runs = runsAt(points);
-  return [...ratesOf(runs), ...latencies, ...(runs.some(hadFailure) ? [metricFor(runs)] : [])];
+  return [...ratesOf(runs), ...latencies, ...outagesOf(runs)];
 }
 
 function panelsOf(result: ResultFile): Point[][] {

@@ -68,14 +68,16 @@ function checks(runs: readonly RunResult[], routine: readonly Notice[], timeline
   const details = html`${routine.flatMap((one) => (one === passed ? [] : html`<p class="note small">${one.text}</p>`))}
 ${withFiles(verdictTable(runs))}
 <p class="small">✓ passed, ${checksThat("failed", runs).length > 0 ? "✗ failed, " : ""}? not checked, – does not apply. A number says in how many of the runs.</p>`;
-  return html`${violations(runs, timelines)}${fold("checks", passed?.text ?? "Checks of each protocol", details, passed ? "passed" : "more")}`;
+  const failures = violations(runs, timelines);
+  return html`${failures.length === 0 ? "" : fold("violations", "What the failed checks found in each run", failures)}${fold("checks", passed?.text ?? "Checks of each protocol", details, passed ? "passed" : "more")}`;
 }
 
 function foldedSections(sections: readonly Section[], drawings: Drawings): Html | string {
-  const folds = sections
-    .filter(({ isFolded }) => isFolded)
-    .map((one, index) => fold(`case-${index + 1}`, headingOf(one), withoutAnswer(one, drawings)));
-  return folds.length === 0 ? "" : fold("cases", "Figures and tables for each case of the sweep", folds);
+  const folded = sections.filter(({ isFolded }) => isFolded);
+  if (folded.length === 1)
+    return fold("cases", `Figures and tables: ${headingOf(folded[0]!)}`, withoutAnswer(folded[0]!, drawings));
+  const folds = folded.map((one, index) => fold(`case-${index + 1}`, headingOf(one), withoutAnswer(one, drawings)));
+  return folds.length === 0 ? "" : fold("cases", "Figures and tables for each case", folds);
 }
 
 const subjectNames: Readonly<Record<string, string>> = {
@@ -128,11 +130,11 @@ function measuredTables(sources: readonly Source[], ofRuns: boolean): (Table | n
   ];
 }
 
-/** A browser would break a name or a flag at its hyphens, or between a flag and a short value. Tags, figures, commands and the script are skipped. */
+/** A browser would break a name or a flag at its hyphens, or between a flag and a short value. Tags, figures and the script are skipped. */
 const withWholeFlags = ({ text }: Html): Html =>
   new Html(
     text.replaceAll(
-      /<svg[^]*?<\/svg>|<script[^]*?<\/script>|<pre>[^]*?<\/pre>|<[^>]*>|(?<![\w-])(--[a-z][\w-]*(?: (?:\d[\w.]{0,11}\b|(?<=--(?:plan|set) )[\w.=-]{1,28}\b))?|\w{1,12}(?:-\w{1,12}){1,2}(?![\w-]))/g,
+      /<svg[^]*?<\/svg>|<script[^]*?<\/script>|<[^>]*>|(?<![\w-])(--[a-z][\w-]*(?: (?:\d[\w.]{0,11}\b|(?<=--(?:plan|set) )[\w.=-]{1,28}\b))?|\w{1,12}(?:-\w{1,12}){1,2}(?![\w-]))/g,
       (whole, flag?: string) => (flag === undefined ? whole : `<span class="flag">${flag}</span>`),
     ),
   );

@@ -25,11 +25,17 @@ export function rowsOf(section: Section): ReportFigure[][] {
   return rows.filter((row, index) => index === 0 || (row.length === 2 && !section.answer?.isMap));
 }
 
-function figuresIn(section: Section, drawings: Drawings, isShown: boolean): Html[] {
+/** Returns the other figures of the page, row by row. */
+export function foldedRowsOf(section: Section): ReportFigure[][] {
   const shown = rowsOf(section).flat();
-  const figures = isShown ? shown : section.figures.filter((one) => one.isOnPage && !shown.includes(one));
-  return figures.map((one) => figureOf(one, drawings.get(one.name)!));
+  const folded = section.figures.filter((one) => one.isOnPage && !shown.includes(one));
+  return [...Map.groupBy(folded, (_, index) => Math.floor(index / 2)).values()];
 }
+
+const figuresIn = (section: Section, drawings: Drawings, isShown: boolean): Html[] =>
+  (isShown ? rowsOf : foldedRowsOf)(section)
+    .flat()
+    .map((one) => figureOf(one, drawings.get(one.name)!));
 
 const grid = (cells: readonly Html[]): Html => html`<div class="figures">
 ${cells}</div>`;
@@ -37,8 +43,15 @@ ${cells}</div>`;
 /** Only the tables of the deciding measure are shown. A map has its figure instead. */
 function tablesIn({ answer, figures }: Section, isShown: boolean): Html[] {
   const isDrawn = answer?.isMap && figures[0]?.name.startsWith("winners");
-  return (answer?.parts ?? []).flatMap(({ table, isExtra }) =>
-    table && !(isDrawn || isExtra) === isShown ? answerTable(table) : [],
+  const tables = (answer?.parts ?? []).flatMap(({ table, isExtra }) =>
+    table && !(isDrawn || isExtra) === isShown ? table : [],
+  );
+  // A note that several tables share stands below the last of them.
+  return tables.map((table) =>
+    answerTable({
+      ...table,
+      notes: table.notes.filter((note) => tables.findLast(({ notes }) => notes.includes(note)) === table),
+    }),
   );
 }
 

@@ -1,6 +1,6 @@
 /** The table of all points of a sweep at which one series falls behind another. */
 import { crossings } from "../findings/crossed.ts";
-import { latencies, throughput } from "../findings/metrics.ts";
+import { latencies, outagesOf, throughput } from "../findings/metrics.ts";
 import { byPanel, pointsOf, withoutBaselines } from "../findings/points.ts";
 import { bounded } from "../findings/words.ts";
 import type { Setting } from "../series/setting.ts";
@@ -14,7 +14,7 @@ export function crossingTable(setting: Setting, key: string, ending: string): Ta
   const hasPanels = panelsIn(setting, key).length > 1;
   const valueCell = (x: number): Cell => ({ text: valueText(key, x, setting.runs), values: [x] });
   const rounded = (x: number): string => valueText(key, Number(x.toPrecision(3)), setting.runs);
-  const rows = [throughput, ...latencies].flatMap((metric) =>
+  const rows = [throughput, ...latencies, ...outagesOf(setting.runs)].flatMap((metric) =>
     panels.flatMap((points) =>
       crossings(metric, points).map(({ behind, ahead, from, to, turn, at, isInterpolated }) => {
         const entries = points.filter(({ x }) => Number(x) >= from && Number(x) <= to).flatMap((one) => one.entries);

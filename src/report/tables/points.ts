@@ -38,6 +38,7 @@ import { spreadOver } from "../series/spread.ts";
 import { titleOf, valuesIn, valueText } from "../series/sweep-points.ts";
 import { withLimits } from "./limits.ts";
 import { latencyOf } from "../../bench/result/metric.ts";
+import { areTimes, msOf } from "../series/times.ts";
 import {
   type Cell,
   type Column,
@@ -63,7 +64,11 @@ interface Point {
 function pointsOf(setting: Setting, key: string | null): { keyColumns: Column[]; points: Point[] } {
   const keys = key === null ? [] : [...Object.keys(panelOf(setting.series[0]!.runs[0]!, key, setting)), key];
   const valuesOf = ({ varied }: RunResult) => keys.map((one) => varied![one]);
-  const orders = keys.map((one) => valuesIn(setting.runs, one));
+  // `--refine` adds its times in the order of its search.
+  const isRefined = setting.runs.some(({ refined }) => refined);
+  const orders = keys
+    .map((one) => valuesIn(setting.runs, one))
+    .map((values) => (isRefined && areTimes(values) ? values.toSorted((a, b) => msOf(a) - msOf(b)) : values));
   const points = setting.series.flatMap(({ label, runs: all }) => {
     const byValues = Map.groupBy(
       all.map(({ result }) => result),

@@ -42,6 +42,7 @@ test.each([
 
 test.each([
   ["conflict", [0, 1]],
+  ["conflict", [0, 0.5, 1]],
   ["scenario", ["a", "b"]],
 ])("a time is the answer's axis beside %s, whose files stay", (key, values) => {
   const result = sweepOver(
@@ -53,5 +54,13 @@ test.each([
   expect(sections.map(({ tables, isFolded }) => [tables[0].name, isFolded])).toEqual([
     ["points-by-think", false],
     [`points-by-${key}`, true],
+  ]);
+});
+
+test("a time has folded curves beside a longer list of numbers", () => {
+  const result = sweepOver("conflict", [0, 0.5, 1], [{ think: "1ms" }, { think: "2ms" }]);
+  expect(sectionsOf(sourceOf(result))).toMatchObject([
+    { key: "conflict", isFolded: false },
+    { key: "think", isFolded: true },
   ]);
 });
