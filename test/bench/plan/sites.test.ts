@@ -77,7 +77,7 @@ test.each<[Partial<RunFlags>, RegExp]>([
   [{ sites: "europe-wst1,asia-est1" }, /fantoch-gcp-20 has no site "europe-wst1" \(did you mean europe-west1\?\)/],
   [{ sites: "us-east-1,eu-west-1,asia-east1" }, /us-east-1 is a region of AWS and asia-east1 one of GCP; use/],
   [{ sites: "us-east1,eu-west-1,eu-west-2" }, /us-east1 one of GCP \(did you mean us-east-1\?\)/],
-  [{ sites: "Paris,Rome" }, /not regions of AWS, GCP or Azure; name .*paxbench list.* --topology NAME\|FILE$/],
+  [{ sites: "Paris,Rome" }, /not regions of AWS, GCP or Azure; use .*paxbench list.* --topology NAME\|FILE$/],
   [{ sites: "OR,JP,VA" }, /did you mean --topology epaxos/],
   [{ sites: "us-west2,us-south1,us-east4" }, /no site "us-south1"; allowed: .* measured in 2019/],
   [{ sites: "us-west2,europe-west9" }, /no site "europe-west9"; allowed: .* measured in 2019/],

@@ -101,9 +101,7 @@ test("the suite passes such a plug-in with a remark", simulation, async () => {
 test("a flood does not hide a violation of safety", simulation, async () => {
   const { protocol } = sequencer("reckless", 12, "effects.execute(command);".repeat(2));
   const cases = await protocolSuite(protocol);
-  await expect(cases.find(({ name }) => name.endsWith("long values fill"))!.run()).rejects.toThrow(
-    "nothing applied twice",
-  );
+  await expect(cases.find(({ name }) => name.endsWith("long values fill"))!.run()).rejects.toThrow("exactlyOnce");
 });
 
 test("open requests are a remark only on narrow links, and a violation of safety fails there too", async () => {

@@ -126,7 +126,7 @@ describe("fuzz finds a protocol that", () => {
         more: "create: () => ({ restore() {}, start() {}, async onRequest() {}, onMessage() {}, onTimer() {}, status: () => ({}) }),",
       },
       "invariants",
-      /TypeError.*onRequest.*promise/,
+      /TypeError.*onRequest.*synchronous/,
     ],
     ["makes no replica", { more: "create: () => ({ restore() {} })," }, "invariants", /TypeError.*create.*start/],
   ];

@@ -64,7 +64,7 @@ test("a map names tied winners together, ignores a baseline, and fits a paper's 
   );
   expect(row.map(({ lines }) => lines.join(" "))).toEqual([
     "Protocol C −50 %",
-    "too close to call",
+    "all level",
     "Protocol A and Protocol B −33 %",
   ]);
   const [{ svg }] = await inColumn(map);
