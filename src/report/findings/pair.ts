@@ -12,7 +12,7 @@ export type Order = "ahead" | "behind" | "close" | "unranked";
 
 export interface PairOrder {
   readonly sides: Sides;
-  /** True if the runs could not decide the order at some point. Otherwise, sides that are close are level. */
+  /** This is true if the comparison is inconclusive at some point of the sweep. If it is false, every "close" is a tie. */
   readonly isOpen: boolean;
   readonly orders: readonly { readonly point: Point; readonly order: Order }[];
 }
