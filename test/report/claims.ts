@@ -107,10 +107,13 @@ function checkPair({ sides: [[a], [b]], orders }: PairOrder, measure: string, cl
     const isMeasured = point.runs.has(a!) && point.runs.has(b!);
     const isOpen =
       !isMeasured || isUnrankable({ runs: new Map([a!, b!].map((name) => [name, point.runs.get(name)!])) });
+    const hasNoWinner = () =>
+      !isOpen && !isSurelyAhead(point, a!, b!, measure) && !isSurelyAhead(point, b!, a!, measure);
     const holds = {
       ahead: () => !isOpen && isAhead(point, a!, b!, measure),
       behind: () => !isOpen && isAhead(point, b!, a!, measure),
-      close: () => !isOpen && !isSurelyAhead(point, a!, b!, measure) && !isSurelyAhead(point, b!, a!, measure),
+      level: hasNoWinner,
+      close: hasNoWinner,
       unranked: () => isOpen,
     };
     claim(`pair ${order}`, holds[order]());

@@ -50,6 +50,17 @@ describe("with one series level with the best, one undecided and one behind", ()
   });
 });
 
+test("a pair can be level at one point, and too close to call at another", () => {
+  const runs = [repeats(1, 99, 100, 101), repeats(1, 50, 70, 140)].flatMap((rival, conflict) =>
+    [...repeats(0, 100, 101, 102), ...rival].map((one) => ({ ...one, varied: { conflict } })),
+  );
+  const result = decidedBy("throughput", runs);
+  const { sentences } = partOf({ ...result, sweep: { ...result.sweep, versus: [run(0).protocol, run(1).protocol] } });
+  expect(sentences[0].text).toBe(
+    "Protocol A is level with Protocol B at 0 % conflicts, and too close to call at 100 % conflicts.",
+  );
+});
+
 const serial = { costs: { name: "x", source: "y", micros: { inputs: 1, receive: 25 } } };
 const faults = { injected: {}, excluded: {}, events: [], recoveredAfterMs: null };
 const unequal = (more) => [true, false].map((asks) => ({ options: { asks }, nonDefault: {}, ...more(asks) }));

@@ -70,16 +70,13 @@ function marginText(ratio: number, next: readonly Contender[]): string {
 
 /** Says where along the axis the first side of a pair is ahead of the second, and where it is not. */
 export function aboutPair(pair: PairOrder): Sentence[] {
-  const { sides, orders, isOpen } = pair;
+  const { sides, orders } = pair;
   const axis = orders.map(({ point }) => point);
   if (axis.length < 2 || orders.every(({ order }) => order === "unranked")) return [];
   const rival = list(sides[1]);
   const parts = [...Map.groupBy(orders, ({ order }) => order)].map(([order, own], index) => {
     const points = own.map(({ point }) => point);
-    return phrase(
-      wordsFor(order === "close" && isOpen ? "open" : order, index === 0 ? rival : null),
-      stretchOf(points, axis),
-    );
+    return phrase(wordsFor(order, index === 0 ? rival : null), stretchOf(points, axis));
   });
   const clauses = parts.map((part, index) => (index > 0 && index === parts.length - 1 ? `and ${part}` : part));
   const claim = `${list(sides[0])} ${sides[0].length > 1 ? "are" : "is"} ${clauses.join(", ")}`;
@@ -87,12 +84,12 @@ export function aboutPair(pair: PairOrder): Sentence[] {
 }
 
 /** Only the first clause of a sentence names the `rival`. */
-const wordsFor = (order: Order | "open", rival: string | null): string =>
+const wordsFor = (order: Order, rival: string | null): string =>
   ({
     ahead: rival ? `ahead of ${rival}` : "ahead",
     behind: rival ? `behind ${rival}` : "behind",
-    close: rival ? `level with ${rival}` : "level",
-    open: rival ? `${tooClose} against ${rival}` : tooClose,
+    level: rival ? `level with ${rival}` : "level",
+    close: rival ? `${tooClose} against ${rival}` : tooClose,
     unranked: rival ? `not ranked against ${rival}` : "not ranked",
   })[order];
 
