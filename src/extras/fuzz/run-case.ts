@@ -28,7 +28,7 @@ import { ProgressChecker } from "./progress-checker.ts";
 import { ServiceHistory } from "./service-checker.ts";
 import { steadyWorkload } from "./steady.ts";
 import { transactionSettingsOf } from "./transactions.ts";
-import type { WalkCase } from "./walked.ts";
+import type { WalkCase } from "./schema.ts";
 import { workloadIn } from "./workload.ts";
 import { plural } from "../../report/text.ts";
 

@@ -1,4 +1,4 @@
-/** Shrinks a failing case of the mode `time`. Walks are shrunk in walked.ts. */
+/** Shrinks a failing case of the mode `time`. Walks are shrunk in shrink-walk.ts. */
 import { second, type Micros } from "../../sdk/core/ids.ts";
 import type { Partitioning } from "../../cluster/group/layout.ts";
 import type { CaseLimits, FuzzCase } from "./case.ts";

@@ -16,14 +16,16 @@ import { RecordingTrace } from "./recording.ts";
 import { promisesProgress } from "./remarks.ts";
 import { runSeed, runTimed } from "./run-seed.ts";
 import { isStressed, type CaseOutcome, type Finding, type Subject } from "./run-case.ts";
-import type { Recording } from "./schema.ts";
+import type { Recording, WalkCase } from "./schema.ts";
 import { shrink } from "./shrink.ts";
 import { similarFailure } from "./similar.ts";
 import { allowsSteadyLoad } from "./steady.ts";
 import { remarksOf, tallyOf, type SeedRange } from "./tally.ts";
 import { hasService, timedCaseOf } from "./timed.ts";
 import { addsTransactions, hasTransactions, partitionsWithTransactions } from "./transactions.ts";
-import { shrinkWalk, walkAgain, walkSeed, type WalkCase } from "./walked.ts";
+import { walkAgain } from "./run-walk.ts";
+import { shrinkWalk } from "./shrink-walk.ts";
+import { walkSeed } from "./walked.ts";
 
 redirectConsole();
 

@@ -1,48 +1,31 @@
-/**
- * Runs a seed in the mode `steps`, as a series of walks whose steps are drawn one by one, and shrinks a walk that
- * fails.
- */
-import { RecordedHistory } from "../../check/recorded-history.ts";
+/** Runs a seed in the mode `steps`, as a series of walks whose steps are drawn one by one. */
 import { capabilitiesOf } from "../../sdk/core/capabilities.ts";
-import { firstReplicas, type ReplicaId } from "../../sdk/core/ids.ts";
+import type { ReplicaId } from "../../sdk/core/ids.ts";
 import { createRandom, type Random } from "../../sdk/core/random.ts";
 import { addCounts, type FaultCounts } from "../../cluster/faults/scenario.ts";
-import { Coverage } from "../../hosts/sim/coverage.ts";
-import { behaviourOf } from "../../hosts/sim/revisions.ts";
-import type { Trace } from "../../hosts/sim/trace.ts";
 import { acts } from "../walk/acts.ts";
 import { Draw } from "../walk/draw.ts";
 import { Episodes } from "../walk/episodes.ts";
 import { moves } from "../walk/moves.ts";
 import { races } from "../walk/races.ts";
 import { Relay } from "../walk/relay.ts";
-import { settle, whyUnsettled } from "../walk/settle.ts";
 import type { Step } from "../walk/step.ts";
 import { outlastsLoss } from "../walk/tolerance.ts";
 import { twins } from "../walk/twins.ts";
-import { Walk } from "../walk/walk.ts";
+import type { Walk } from "../walk/walk.ts";
 import { sizeOf, type CaseLimits } from "./case.ts";
 import { sparesOf } from "./changes.ts";
-import { conditionsOf, workloadOptionsIn, type Variety } from "./conditions.ts";
+import { conditionsOf, type Variety } from "./conditions.ts";
 import { withExtras, withHints } from "./extras.ts";
-import { stateMachineOf, withMistakeFirst } from "./machine.ts";
-import { hasPartitions, managerOf, placementOf, withPartitions } from "./partitions.ts";
-import { countAbsentReads, historyFindings, type CaseOutcome, type Finding, type Subject } from "./run-case.ts";
+import { hasPartitions, placementOf, withPartitions } from "./partitions.ts";
+import type { CaseOutcome, Subject } from "./run-case.ts";
+import { runWalk } from "./run-walk.ts";
 import type { WalkCase } from "./schema.ts";
-import { ServiceHistory } from "./service-checker.ts";
 import { serviceConditionsOf } from "./service-load.ts";
 import { traitorsOfWalk, withTraitors } from "./traitors.ts";
-import { hasTransactions, transactionSettingsOf, withTransactions } from "./transactions.ts";
-import { workloadIn } from "./workload.ts";
-
-export type { WalkCase };
+import { hasTransactions, withTransactions } from "./transactions.ts";
 
 const stepsOfWalk = 1000;
-/**
- * Derives the seed of a walk's replicas and clients from the case's. It must not change, because stored cases depend on
- * it.
- */
-const seedsApart = 4;
 
 /** Draws each step of a walk when the one before it is done. `traitors` are those of the first group. */
 type Steps = (walk: Walk, random: Random, given: WalkCase, traitors: readonly ReplicaId[]) => Iterable<Step>;
@@ -114,49 +97,6 @@ export const walkSeed = (subject: Subject, seed: number, limits: CaseLimits): Ca
   return { ...outcomes.at(-1)!, commands, undecided, faults, reached };
 };
 
-/** Replays a walk. */
-export const walkAgain = (subject: Subject, given: WalkCase, trace?: Trace): CaseOutcome =>
-  runWalk(subject, given, () => given.steps, trace);
-
-/** Removes halves, then quarters, and finally single steps and partitions, as long as the same checker reports a violation. */
-export const shrinkWalk = (
-  given: WalkCase,
-  finding: Finding,
-  attempt: (walk: WalkCase) => Finding | undefined,
-): { walk: WalkCase; finding: Finding } => {
-  let best = { walk: given, finding };
-  let left = maxAttempts;
-  for (let size = given.steps.length; size >= 1;) {
-    const before = best.walk.steps.length;
-    for (let at = 0; at < best.walk.steps.length && left > 0; left--) {
-      const walk = { ...best.walk, steps: best.walk.steps.toSpliced(at, size) };
-      const found = attempt(walk);
-      if (found === undefined) at += size;
-      else best = { walk, finding: found };
-    }
-    // A step may be needless only once another is gone.
-    if (size > 1 || best.walk.steps.length === before || left === 0) size = Math.floor(size / 2);
-  }
-  for (const walk of [withoutLastPartition(best.walk), withoutDeaths(best.walk)]) {
-    const found = walk && attempt(walk);
-    if (found !== undefined) return shrinkWalk(walk!, found, attempt);
-  }
-  return best;
-};
-
-const withoutDeaths = ({ transactions, ...walk }: WalkCase): WalkCase | undefined =>
-  (transactions?.deaths ?? 0) === 0 ? undefined : { ...walk, transactions: { ...transactions!, deaths: 0 } };
-
-/** Its range joins the one before it, and the moves that name it become impossible. */
-const withoutLastPartition = (walk: WalkCase): WalkCase | undefined => {
-  const { partitioning } = walk;
-  if (partitioning === undefined || partitioning.splits.length === 1) return undefined;
-  return { ...walk, partitioning: { ...partitioning, splits: partitioning.splits.slice(0, -1) } };
-};
-
-/** This many attempts take a second or two. */
-const maxAttempts = 2000;
-
 const sumOf = (outcomes: readonly CaseOutcome[], name: "commands" | "undecided"): number =>
   outcomes.reduce((sum, outcome) => sum + outcome[name], 0);
 
@@ -216,102 +156,3 @@ function* anySteps(walk: Walk, random: Random): Generator<Step> {
     if (step !== null) yield step;
   }
 }
-
-/** `draw` yields each step after the previous one has been taken. */
-const runWalk = (
-  subject: Subject,
-  given: WalkCase,
-  draw: (walk: Walk) => Iterable<Step>,
-  trace?: Trace,
-): CaseOutcome => {
-  const { protocol } = subject;
-  const { seed, nth, replicas, spares, clients, readBy, options, batch, service, partitioning } = given;
-  const coverage = new Coverage(firstReplicas(replicas - (spares ?? 0)));
-  const serviceHistory = service === undefined ? null : new ServiceHistory(coverage, readBy, seed * seedsApart + nth);
-  const history = serviceHistory ?? new RecordedHistory();
-  const walk = new Walk(
-    {
-      protocol,
-      options: { ...subject.options, ...options },
-      stateMachine: serviceHistory?.createMachine ?? stateMachineOf(subject),
-      partitioning,
-      manager: managerOf(subject, given),
-      workload: workloadIn(subject, given, seed * seedsApart + nth, coverage, serviceHistory?.etcd.model),
-      workloadOptions: workloadOptionsIn(subject, given),
-      ...transactionSettingsOf(given, seed * seedsApart + nth),
-      replicas,
-      spares,
-      clients,
-      readBy,
-      batch,
-      split: given.split,
-      sharesTurns: behaviourOf(given).sharesTurns,
-      waitsInLine: behaviourOf(given).waitsInLine,
-      unicast: given.unicast,
-      mayBetray: given.mayBetray,
-      coverage,
-      seed: seed * seedsApart + nth,
-    },
-    history,
-    trace,
-  );
-  const steps: Step[] = [];
-  for (const step of draw(walk)) {
-    if (walk.violation !== undefined) break;
-    if (walk.do(step)) steps.push(step);
-  }
-  const { findings, undecided } =
-    walk.violation === undefined && settle(walk) && walk.violation === undefined
-      ? historyFindings(subject, history, trace, given)
-      : { findings: [findingOf(walk)], undecided: 0 };
-  countAbsentReads(history, coverage);
-  return {
-    findings: withMistakeFirst(subject, history, findings, seed),
-    reached: coverage.counts,
-    commands: history.invoked + (serviceHistory?.requests ?? 0),
-    faults: countsOf(steps),
-    excluded: {},
-    undecided,
-    walk: { ...given, steps },
-  };
-};
-
-const findingOf = (walk: Walk): Finding => {
-  const { violation } = walk;
-  return violation === undefined ? whyUnsettled(walk) : { kind: violation.check, detail: violation.detail };
-};
-
-/** Returns the step of a scenario that a walk's step counts as, or null if it is no fault. */
-const faultOf = (step: Step): keyof FaultCounts | null => {
-  switch (step.type) {
-    case "message":
-      return step.again === true ? "duplicate" : null;
-    case "link":
-      return step.up ? "heal" : "cut";
-    case "partition":
-      return step.groups.length === 0 ? "heal" : "partition";
-    case "change":
-      return "members";
-    case "betray":
-      return step.fault.type;
-    case "compact":
-      return "snapshot";
-    case "loss":
-    case "crash":
-    case "restart":
-    case "transfer":
-    case "move":
-      return step.type;
-    default:
-      return null;
-  }
-};
-
-const countsOf = (steps: readonly Step[]): FaultCounts => {
-  const counts: FaultCounts = {};
-  for (const step of steps) {
-    const kind = faultOf(step);
-    if (kind !== null) counts[kind] = (counts[kind] ?? 0) + 1;
-  }
-  return counts;
-};
