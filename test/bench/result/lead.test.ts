@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { leadOf, sampleOf } from "../../../src/bench/result/lead.ts";
+import { metricNamed } from "../../../src/bench/result/metric.ts";
 import { throughputMeasure } from "../../../src/report/series/measures.ts";
 import { run } from "../../report/fixture.ts";
 
@@ -29,4 +30,20 @@ test.each([
     seen.add(forward);
   }
   expect([...seen]).toEqual(verdicts);
+});
+
+const liveSample = (id: number, mean: number) => {
+  const { latencyMs, ...rest } = run(id, { simulated: false, transport: "tcp" });
+  const response = { ...latencyMs.response, mean };
+  return sampleOf(metricNamed("response.mean"), [{ ...rest, latencyMs: { ...latencyMs, response } }]);
+};
+
+test.each([
+  [46, 53, "noise"],
+  [46, 58, "ahead"],
+  [51, 56, "noise"],
+  [51, 58, "ahead"],
+])("a live run needs to lead by a fifth, or a tenth if both reach 50 ms: %d against %d is %s", (a, b, verdict) => {
+  const { kind, reason } = leadOf(liveSample(0, a), liveSample(1, b));
+  expect(reason ?? kind).toBe(verdict);
 });

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import { median } from "../../../src/bench/result/interval.ts";
 import { flagsOf } from "../../support/flags.ts";
-import { simulatedResults } from "../../support/simulated-result.ts";
+import { simulatedResult, simulatedResults } from "../../support/simulated-result.ts";
 
 test.each([
   ["a closed loop", { clients: "30" }],
@@ -29,5 +29,20 @@ test.each([
     });
     // Bounds at 95 % miss about 2 of 36.
     expect(misses.length, `misses of the ${statistic}`).toBeLessThanOrEqual(4);
+  }
+});
+
+test.each([
+  ["message-loss", true],
+  ["message-reordering", false],
+])("with the scenario %s, simultaneous requests count as one sample: %s", async (scenario, areShared) => {
+  const sites = "us-east-1,eu-west-1,ap-northeast-1";
+  const flags = flagsOf({ topology: undefined, sites, scenario, clients: "5", warmup: "1s", duration: "1s" });
+  const run = await simulatedResult(await planOf(flags, "."));
+  for (const { latencyMs, sampling } of [run, ...run.sites]) {
+    const { mean } = latencyMs.response;
+    // The upper bound then allows for three unseen losses among the requests that fit into the run one after another.
+    const unseen = (3 * mean) / (run.durationMs / mean);
+    expect(sampling!.mean[1]! - mean > 0.99 * unseen).toBe(areShared);
   }
 });
