@@ -11,6 +11,7 @@ interface Point {
 }
 
 type Claim = (kind: string, holds: boolean) => void;
+type Marks = ReadonlyMap<string, string>;
 
 export const measureNames = [
   "throughput",
@@ -53,7 +54,7 @@ export function checkClaims({ parts, isMap, isUnranked }: Answer, result: Result
   const [checked, wrong]: [string[], string[]] = [[], []];
   const claim: Claim = (kind, holds) => void (checked.push(kind), holds || wrong.push(kind));
   const { runs, sweep } = result;
-  const [{ key, values }, { values: batches }] = sweep!.vary;
+  const [{ key }, { values: batches }] = sweep!.vary;
   const { size: series } = new Set(runs.map(({ title }) => title));
   claim(isMap ? "map" : "tables", isMap === (series > 1 && batches.length > 3 && !isUnranked));
   if (isUnranked)
@@ -61,19 +62,19 @@ export function checkClaims({ parts, isMap, isUnranked }: Answer, result: Result
       "no winner",
       runs.every(({ simulated, repeat }) => !simulated && repeat === 0),
     );
-  const said = parts.filter(({ sentences }) => sentences.length > 0);
-  for (const [panel, part] of said.entries()) {
-    claim("two sentences", part.sentences.length <= 2);
-    for (const { standing, pair } of part.sentences) {
+  for (const { sentences } of parts) {
+    claim("two sentences", sentences.length <= 2);
+    for (const { standing, pair } of sentences) {
       if (pair) checkPair(pair, sweep!.measure!, claim);
       else checkStanding(standing!, sweep!.measure!, claim);
     }
+  }
+  const panels = series > 1 && !isMap ? parts.filter(({ isExtra }) => !isExtra) : [];
+  for (const [panel, part] of panels.entries()) {
     const own = runs.filter(({ varied }) => varied!["batch"] === batches[panel]);
-    if (series > 1 && said.length === batches.length) checkTable(part, own, key, sweep!.measure!, claim);
-    const last = values.findLast((x) => own.some(({ varied }) => varied![key] === x));
-    const { standing } = part.sentences.at(-1)!;
-    if (standing && series > 1 && values.length > 1 && typeof last === "number")
-      claim("last point", standing.point.x === last);
+    const columns = [...Map.groupBy(own, ({ varied }) => varied![key])].sort(([a], [b]) => +a! - +b! || 0);
+    const marks = columns.map(([, some], index) => checkColumn(part, index, some, runs, sweep!.measure!, claim));
+    checkLastWord(part, columns.at(-1)![0], marks.at(-1)!, claim);
   }
   return { checked, wrong };
 }
@@ -101,7 +102,10 @@ function checkStanding(standing: Standing, measure: string, claim: Claim): void 
   claim("runner-up", lead.next.some(({ name }) => name === second) && Math.abs(lead.ratio / ratio - 1) < 0.01);
 }
 
-function checkPair({ sides: [[a], [b]], orders }: PairOrder, measure: string, claim: Claim): void {
+function checkPair({ sides, orders }: PairOrder, measure: string, claim: Claim): void {
+  const [[a], [b]] = sides;
+  const names = sides.flat();
+  const pairs = names.flatMap((one, index) => names.slice(0, index).map((other) => [one, other] as const));
   for (const { point: named, order } of orders) {
     const point = pointOf(named);
     const isMeasured = point.runs.has(a!) && point.runs.has(b!);
@@ -112,39 +116,65 @@ function checkPair({ sides: [[a], [b]], orders }: PairOrder, measure: string, cl
     const holds = {
       ahead: () => !isOpen && isAhead(point, a!, b!, measure),
       behind: () => !isOpen && isAhead(point, b!, a!, measure),
-      level: hasNoWinner,
-      close: hasNoWinner,
+      level: () => !isOpen && pairs.every((two) => isLevel(point, ...two, measure, "possibly")),
+      close: () => hasNoWinner() && !pairs.every((two) => isLevel(point, ...two, measure, "surely")),
       unranked: () => isOpen,
     };
     claim(`pair ${order}`, holds[order]());
   }
 }
 
-/** Each series is in one row, each cell has the median of its runs, and the last column marks what the sentence names. */
-function checkTable(
-  { table, sentences }: Part,
+/** Each series is in one row, and its cell has the median of its `runs`. Returns the marks of the ranked series by title. */
+function checkColumn(
+  { table }: Part,
+  index: number,
   runs: readonly RunResult[],
-  key: string,
+  all: readonly RunResult[],
   measure: string,
   claim: Claim,
-) {
-  const columns = [...Map.groupBy(runs, ({ varied }) => varied![key])].sort(([a], [b]) => +a! - +b! || 0);
-  const best = sentences.at(-1)!.standing?.best.map((one) => one.runs[0]!.title);
-  for (const title of new Set(runs.map((run) => run.title))) {
-    const [[, ...cells], ...others] = table!.cells.filter(([names]) => names!.includes(title));
-    const expected = columns.map(([, own]) =>
-      own.flatMap((run) => (run.title === title ? measured(measure, run) : [])),
-    );
-    const numbers = cells.map((cell) => Number(cell.replaceAll(/[*~,]/g, "")));
-    claim("cell", others.length === 0 && String(numbers) === String(expected.map((values) => printed(middle(values)))));
-    if (best) claim("mark", /^[*~]/.test(cells.at(-1)) === (table!.cells.length > 2 && best.includes(title)));
+): Marks {
+  const marks = new Map<string, string>();
+  for (const [title, [first]] of Map.groupBy(all, (run) => run.title)) {
+    const [row, ...others] = table!.cells.filter(([names]) => names!.includes(title));
+    const [, mark, number] = /^([*~]?)(.*)/.exec(row![index + 1]!)!;
+    const values = runs.flatMap((run) => (run.title === title ? measured(measure, run) : []));
+    claim("cell", others.length === 0 && Object.is(Number(number!.replaceAll(",", "")), printed(middle(values))));
+    if (isRanked(first!)) marks.set(title, mark!);
+    else claim("no mark", mark === "");
   }
-  for (const index of columns.keys()) {
-    const starred = table!.cells.map((row) => row[index + 1]!).filter((cell) => cell.startsWith("*"));
-    const values = starred.map((cell) => Number(cell.replaceAll(/[*,]/g, "")));
-    // Level means within 5 %, and the cells are rounded.
-    claim("mark", Math.min(...values) >= 0.94 * Math.max(...values));
+  const point = { runs: Map.groupBy(runs.filter(isRanked), ({ title }) => title) };
+  const hasRivals = table!.cells.length > 2 && marks.size > 1;
+  if (hasRivals && point.runs.size === marks.size && !isUnrankable(point)) checkMarks(marks, point, measure, claim);
+  else for (const mark of marks.values()) claim("no mark", mark === "");
+  return marks;
+}
+
+/** The best and those level with it have `*`, those that the runs cannot tell from it have `~`, and the beaten have no mark. */
+function checkMarks(marks: Marks, point: Point, measure: string, claim: Claim): void {
+  const [first] = namesAt(point).sort((a, b) => cost(point, a, measure) - cost(point, b, measure));
+  for (const [name, mark] of marks) {
+    if (mark === "*") claim("mark *", name === first || isLevel(point, first!, name, measure, "possibly"));
+    else if (mark === "~")
+      claim(
+        "mark ~",
+        name !== first && !isLevel(point, first!, name, measure, "surely") && !isSurelyBehind(point, name, measure),
+      );
+    else
+      claim(
+        "no mark",
+        namesAt(point).some((other) => isAhead(point, other, name, measure)),
+      );
   }
+}
+
+/** The last sentence names what the last column marks. It may only be left out if that column has no winner. */
+function checkLastWord({ table, sentences }: Part, x: unknown, marks: Marks, claim: Claim): void {
+  const standing = sentences.at(-1)?.standing;
+  const shown = new Set(marks.values());
+  if (standing === undefined) return claim("no last point", !shown.has("*") || !shown.has("") || shown.has("~"));
+  const best = table!.cells.length > 2 ? standing.best.map(({ runs }) => runs[0]!.title) : [];
+  const isMarked = [...marks].every(([title, mark]) => (mark !== "") === best.includes(title));
+  claim("last point", isMarked && (table!.cells[0]!.length === 2 || standing.point.x === x));
 }
 
 /** The machine's speed decides a live run that has no distances, or that a CPU limits. */
@@ -160,16 +190,37 @@ function isAhead(point: Point, a: string, b: string, measure: string, share = 0.
   return isApart && cost(point, b, measure) - cost(point, a, measure) >= share * Math.max(middle(ours), middle(theirs));
 }
 
-/** A report must not call this a tie. Three noisy repeats have at least two degrees of freedom, for which t is 4.303. */
-function isSurelyAhead(point: Point, a: string, b: string, measure: string): boolean {
-  if (!isAhead(point, a, b, measure, 0.2)) return false;
-  if (![a, b].some((name) => point.runs.get(name)!.some(isNoisy))) return true;
+/** Student's t for two series of three repeats, which have between two and four degrees of freedom. */
+const student = { surely: 4.303, possibly: 2.776 };
+
+/** Returns the distance between the mean logarithms and its standard error, or null if no run is noisy. */
+function noisyGap(point: Point, a: string, b: string, measure: string) {
+  if (![a, b].some((name) => point.runs.get(name)!.some(isNoisy))) return null;
   const [ours, theirs] = [a, b].map((name) => {
     const logs = valuesOf(point, name, measure).map(Math.log);
     const mean = logs.reduce((sum, one) => sum + one) / logs.length;
     return { mean, error: Math.hypot(...logs.map((one) => one - mean)) / Math.sqrt(logs.length * (logs.length - 1)) };
   });
-  return Math.abs(ours!.mean - theirs!.mean) > 4.303 * Math.hypot(ours!.error, theirs!.error);
+  return { size: Math.abs(ours!.mean - theirs!.mean), error: Math.hypot(ours!.error, theirs!.error) };
+}
+
+/** A report must not call this too close to call. */
+function isSurelyAhead(point: Point, a: string, b: string, measure: string): boolean {
+  const gap = noisyGap(point, a, b, measure);
+  return isAhead(point, a, b, measure, 0.2) && (gap === null || gap.size > student.surely * gap.error);
+}
+
+/**
+ * The medians of a tie differ by less than 5 %. Noisy repeats must also show that this is no chance: their interval
+ * stays within 5 %, or excludes equality. A report must call a sure tie level, and may do so with a possible one.
+ */
+function isLevel(point: Point, a: string, b: string, measure: string, how: keyof typeof student): boolean {
+  const medians = [a, b].map((name) => valueOf(point, name, measure));
+  if (Math.min(...medians) <= 0.95 * Math.max(...medians)) return false;
+  const gap = noisyGap(point, a, b, measure);
+  if (gap === null) return true;
+  const [reach, margin] = [student[how] * gap.error, Math.log(how === "surely" ? 1.05 : 1 / 0.95)];
+  return gap.size + reach <= margin || gap.size > reach;
 }
 
 const isSurelyBehind = (point: Point, name: string, measure: string): boolean =>
