@@ -2,15 +2,16 @@ import { availableParallelism } from "node:os";
 import { fileURLToPath } from "node:url";
 import { defineConfig, type TestUserConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
-import { expensiveFiles } from "./support/expensive-files.ts";
-import { firstCommand } from "./support/kinds.ts";
-import { filesOutsideSlice, filesThat } from "./support/slice.ts";
-import { longRunOptions, shortRunOptions } from "./support/v8-options.ts";
+import { expensiveFiles } from "./test/support/expensive-files.ts";
+import { firstCommand } from "./test/support/kinds.ts";
+import { WithoutOtherKinds } from "./test/support/other-kinds.ts";
+import { filesOutsideSlice, filesThat } from "./test/support/slice.ts";
+import { longRunOptions, shortRunOptions } from "./test/support/v8-options.ts";
 
 const all = "test/**/*.test.ts";
 const programs = "test/programs/*.test.ts";
 const system = "test/**/*.system.test.ts";
-const root = fileURLToPath(new URL("../", import.meta.url));
+const root = fileURLToPath(new URL("./", import.meta.url));
 const outsideSlice = filesOutsideSlice(root);
 
 /** On two cores, Vitest would use only one. */
@@ -33,12 +34,12 @@ class FirstCommandFirst extends BaseSequencer {
 
 const common: TestUserConfig = {
   include: [all],
-  exclude: [programs, ...outsideSlice],
+  exclude: outsideSlice,
   // If a recorded seed is outdated, the search for another may take minutes.
   tags: [{ name: "simulation", timeout: 1_200_000 }, { name: "wide" }],
   env: {
     // Tests start hundreds of threads and processes. Without the cache each strips and compiles the sources again.
-    NODE_COMPILE_CACHE: fileURLToPath(new URL("../node_modules/.cache/paxbench-tests", import.meta.url)),
+    NODE_COMPILE_CACHE: fileURLToPath(new URL("./node_modules/.cache/paxbench-tests", import.meta.url)),
   },
   execArgv: shortRunOptions,
   setupFiles: ["test/support/cpu-meter.ts", "test/equality.ts", "test/support/guard.ts", "test/support/skip-wide.ts"],
@@ -84,22 +85,26 @@ const simulations = (name: string, own: TestUserConfig) => ({
   test: { ...common, name, execArgv: longRunOptions, tagsFilter: ["simulation || wide"], ...own },
 });
 
-/** `--mode` chooses one of these, and each test belongs to exactly one. README.md describes them. */
+const isQuick = (tags: readonly string[]): boolean => !tags.includes("simulation") && !tags.includes("wide");
+
+/** `--mode` chooses one of these, and each test belongs to exactly one. test/README.md describes them. */
 const kinds: Record<string, TestUserConfig> = {
   quick: {
     include: ["test/**/!(*.system|*.simulation).test.ts", firstCommand],
+    exclude: [programs, ...outsideSlice],
     tagsFilter: ["!simulation && !wide"],
     sequence: { sequencer: FirstCommandFirst },
-    reporters: ["default", expensiveFiles, { onTestRunEnd: () => console.log(leftOut) }],
+    reporters: [new WithoutOtherKinds(isQuick), expensiveFiles, { onTestRunEnd: () => console.log(leftOut) }],
   },
   simulation: {
+    reporters: [new WithoutOtherKinds((tags) => !isQuick(tags)), expensiveFiles],
     projects: [
       simulations("isolated", { include: isolatedFiles, isolate: true }),
-      simulations("shared", { exclude: [...common.exclude!, system, ...isolatedFiles, ...onlyQuick] }),
+      simulations("shared", { exclude: [...outsideSlice, programs, system, ...isolatedFiles, ...onlyQuick] }),
     ],
   },
   system: { include: [system], exclude: [firstCommand, ...outsideSlice] },
-  programs: { include: [programs], exclude: outsideSlice },
+  programs: { include: [programs] },
 };
 
 export default defineConfig(({ mode }) => ({
