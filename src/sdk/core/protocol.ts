@@ -157,8 +157,9 @@ export interface Turn {
  * Sends messages to replicas. A link delivers its messages in order as long as it stays up, unless one of the
  * `faultKinds` is injected. `fuzz` injects all that are not in `Protocol.excludes`.
  *
- * A replica may send to itself. Such a message arrives in a later step without being encoded, so do not modify a
- * message after sending it.
+ * A replica may send to itself. Such a message is not encoded, so do not modify it after sending it. It is never lost or
+ * duplicated, and arrives in a step of its own, before any timer or other input. There are two exceptions. A message that
+ * waits for the journal arrives once the records are durable, and one that `onMulticast` sends may wait until the end of the turn.
  */
 export interface Outbox<M> {
   send(to: ReplicaId, message: M): void;

@@ -128,6 +128,20 @@ describe("own messages", () => {
     ]);
   });
 
+  test("that need not wait for the journal arrive before the next timer, and the others do not", () => {
+    const puppet = started({ instant: false });
+    const { effects, engine } = puppet;
+    const lines = inStep(puppet, () => {
+      effects.persist(mark(1));
+      effects.send(0, word(1));
+      effects.ahead.send(0, word(2));
+    });
+    expect(lines).toEqual(["append 1", "message 0: 2"]);
+    expect(inStep(puppet, () => {})).toEqual([]);
+    engine.durable(1, 0);
+    expect(puppet.take()).toEqual(["message 0: 1"]);
+  });
+
   test("may be any number, caused by one step, and cause as many again", simulation, () => {
     const puppet = started();
     const { effects } = puppet;
