@@ -28,7 +28,8 @@ interface Block {
 
 export class EventLog {
   readonly #blocks: Block[] = [];
-  readonly #numbers = new Float64Array(blockNumbers);
+  /** It grows up to the size of a block, because the fuzzer makes thousands of tiny histories in a second. */
+  #numbers = new Float64Array(16 * numbersEach);
   #length = 0;
   readonly #bytes = new Writer();
 
@@ -75,7 +76,7 @@ export class EventLog {
   }
 
   #add(type: number, client: number, now: Micros, number: number): void {
-    if (this.#length === blockNumbers) this.#endBlock();
+    if (this.#length === this.#numbers.length) this.#makeRoom();
     const numbers = this.#numbers;
     const at = this.#length;
     numbers[at] = type;
@@ -83,6 +84,13 @@ export class EventLog {
     numbers[at + 2] = now;
     numbers[at + 3] = number;
     this.#length = at + numbersEach;
+  }
+
+  #makeRoom(): void {
+    if (this.#length === blockNumbers) return this.#endBlock();
+    const larger = new Float64Array(4 * this.#length);
+    larger.set(this.#numbers);
+    this.#numbers = larger;
   }
 
   #endBlock(): void {

@@ -23,13 +23,15 @@ const firstSeeds = Array.from({ length: Number(values.starts) }, (_, start) => 1
 
 for (const mutant of mutants) {
   if (only !== undefined && !only.includes(mutant.id) && !only.includes(mutant.protocol)) continue;
-  const columns = (mutant.limits?.mode === "progress" ? (["progress"] as const) : modes).map(async (mode) => {
-    const counts: string[] = [];
-    for (const first of firstSeeds) {
-      const found = await search({ ...mutant, limits: { ...mutant.limits, mode } }, first, seeds);
-      counts.push(found === null ? `> ${seeds}` : `${found.seed - first + 1} (${checksOf(found).join(", ")})`);
-    }
-    return `${mode} ${counts.join(", ")}`;
-  });
+  const columns = (mutant.limits?.mode === "progress" ? (["progress"] as const) : ([...modes, "short"] as const)).map(
+    async (mode) => {
+      const counts: string[] = [];
+      for (const first of firstSeeds) {
+        const found = await search({ ...mutant, limits: { ...mutant.limits, mode } }, first, seeds);
+        counts.push(found === null ? `> ${seeds}` : `${found.seed - first + 1} (${checksOf(found).join(", ")})`);
+      }
+      return `${mode} ${counts.join(", ")}`;
+    },
+  );
   console.log(`${mutant.id}: ${(await Promise.all(columns)).join("; ")}`);
 }

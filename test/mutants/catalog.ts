@@ -30,11 +30,13 @@ import { gateways } from "./gateways.ts";
 import { service } from "./service.ts";
 import { sessions } from "./sessions.ts";
 import { snapshots } from "./snapshots.ts";
+import { synod } from "./synod.ts";
 import { tempo } from "./tempo.ts";
 import { swiftpaxos } from "./swiftpaxos.ts";
 import { transactions } from "./transactions.ts";
 
 export const mutants: readonly Mutant[] = [
+  ...synod,
   ...multipaxos,
   ...raft,
   ...omnipaxos,

@@ -9,6 +9,7 @@ import * as epaxos from "./epaxos.ts";
 import * as multipaxos from "./multipaxos.ts";
 import { small, smallSync, smallWindow } from "./omnipaxos.ts";
 import * as raft from "./raft.ts";
+import { synod } from "./synod.ts";
 import { page, withTable } from "./table.ts";
 import { simulation } from "../support/kinds.ts";
 import { raftAndEPaxos, sampled, wide } from "../support/wide.ts";
@@ -89,7 +90,10 @@ test("each check that catches mutants has one that runs every time", () => {
 describe("the expected check fails", simulation, () => {
   test.each(Object.entries(byCheck))("%s finds %s", (check, id) => expectCaught(byId(id), [check]));
 
-  const others = hunted.filter(({ id }) => !Object.values(byCheck).includes(id));
+  // These once passed all our checks.
+  test.each(synod)("$id: $what", (mutant) => expectCaught(mutant, mutant.caughtBy));
+
+  const others = hunted.filter((mutant) => !Object.values(byCheck).includes(mutant.id) && !synod.includes(mutant));
   test.each(others)("$id: $what", wide, (mutant) => expectCaught(mutant, mutant.caughtBy));
 });
 

@@ -6,7 +6,9 @@ import { parseSettings, wholeNumber } from "../../sdk/core/option.ts";
 import { Command } from "../command.ts";
 import { byDefault, quietFlags, repeatable } from "../run-flags.ts";
 import { summaries } from "../summaries.ts";
-import { failure } from "../../report/terminal/terminal.ts";
+import { withShortLivedObjects } from "../../hosts/runtime/tuning/v8.ts";
+import { noProof } from "../../report/spacetime/finding.ts";
+import { failure, prose } from "../../report/terminal/terminal.ts";
 
 const caseFailed = 1;
 
@@ -28,7 +30,7 @@ interface TestResult {
 export default class Test extends Command {
   static override summary = summaries.test;
   static override description =
-    "The tests cover the encoding of messages, crashes, network partitions, slow disks, determinism and random faults. paxbench/testing exports the same cases for your own test runner. The exit code is 1 if a case fails. If the command hangs, paxbench fuzz finds the seed that causes it.";
+    "The tests cover the encoding of messages, crashes, network partitions, slow disks, determinism, random faults, and many short walks in which replicas compete. paxbench/testing exports the same cases for your own test runner. The exit code is 1 if a case fails. If the command hangs, paxbench fuzz finds the seed that causes it.";
   static override examples = [
     "paxbench test -p ./my-protocol",
     "paxbench test -p ./my-protocol --only 'a leader that dies'",
@@ -46,7 +48,7 @@ export default class Test extends Command {
       default: "50",
       helpValue: "N",
       ...byDefault("50, but 3 for exec:COMMAND"),
-      description: "number of runs under random faults",
+      description: "number of runs under random faults; there are also 400 short walks for each",
     }),
     set: Flags.string({
       ...repeatable,
@@ -93,7 +95,7 @@ export default class Test extends Command {
     if (flags.out !== undefined) writableFolder("--out", flags.out);
     if (isExec(spec)) this.log((await import("../exec-runs.ts")).realTimeNote);
     for (const { name, run } of chosen) {
-      const detail = await run().then(() => null, messageOf);
+      const detail = await withShortLivedObjects(run).then(() => null, messageOf);
       const remarks = [...new Set(pending.splice(0))];
       const note = notes.pop();
       if (detail !== null) this.log(failure(detail));
@@ -109,8 +111,9 @@ export default class Test extends Command {
       });
     }
     const ran = cases.filter((_, index) => !skipped.has(index));
-    this.log(`\n${protocol}: ${summaryOf(ran, skipped.size)}`);
-    process.exitCode = cases.every(({ passed }) => passed) ? 0 : caseFailed;
+    const hasPassed = cases.every(({ passed }) => passed);
+    this.log(`\n${hasPassed ? `${prose(noProof)}\n` : ""}${protocol}: ${summaryOf(ran, skipped.size)}`);
+    process.exitCode = hasPassed ? 0 : caseFailed;
     const result = { schema: "paxbench.test/1", protocol, cases } as const;
     if (flags.out !== undefined)
       writeWhole("--out", join(flags.out, "test.json"), `${JSON.stringify(result, null, 2)}\n`);

@@ -6,7 +6,7 @@ import { findLoad, planOf } from "../../bench/plan/plan.ts";
 import type { Plan } from "../../bench/plan/planned.ts";
 import { loadProtocols, namedProtocols, withoutSettingsOf } from "../../bench/plan/protocols.ts";
 import type { KeptCase } from "../../extras/fuzz/case-file.ts";
-import { drawnSizes, modes, occasionalModes, type CaseLimits, type Mode } from "../../extras/fuzz/case.ts";
+import { allModes, drawnSizes, isWalked, type CaseLimits, type Mode } from "../../extras/fuzz/case.ts";
 import { allowsGateways } from "../../extras/fuzz/gateways/case.ts";
 import type { FuzzSettings } from "../../extras/fuzz/fuzz.ts";
 import { maxFuzzedPartitions } from "../../extras/fuzz/partitions.ts";
@@ -242,10 +242,9 @@ const partitionLimitsOf = async (
 /** Returns undefined for both modes. `flag` is a given flag that applies only to `--mode time`. */
 const modeOf = (text: string, flag: string | undefined): Mode | undefined => {
   if (text === "both") return flag === undefined ? undefined : "time";
-  const all = [...modes, ...occasionalModes];
-  const mode = all.find((each) => each === text);
-  if (mode === undefined) throw new UsageError(`--mode ${text}: allowed: ${all.join(", ")}, both`);
-  if (flag !== undefined && mode === "steps")
+  const mode = allModes.find((each) => each === text);
+  if (mode === undefined) throw new UsageError(`--mode ${text}: allowed: ${allModes.join(", ")}, both`);
+  if (flag !== undefined && isWalked(mode))
     throw new UsageError(
       `--${flag}: allowed with --mode time, because single steps take no time and no faults are drawn beforehand`,
     );

@@ -86,7 +86,8 @@ const conditionsOf = (kept: Traced["kept"]): string => {
     const bandwidth = mbps === undefined ? "" : `, ${mbps.toFixed(1)} Mbit/s`;
     return `round trips of ${spanOf(rttMs)} ms${bandwidth}${loss}, jitter up to ${jitter / 1000} ms, disk sync ${sync / 1000} ms${drawn}`;
   }
-  return `${kept.walk.steps.length} random steps, then all faults are healed${drawn}`;
+  const { steps, short = false } = kept.walk;
+  return `${steps.length} random steps${short ? "" : ", then all faults are healed"}${drawn}`;
 };
 
 /** Formats the round trips between sites as `53` or `40–120`. */

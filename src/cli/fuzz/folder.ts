@@ -36,6 +36,7 @@ const violation = z.object({
   kind: line,
   detail: z.string().transform((text) => text.split("\n").map(onOneLine).join("\n")),
   replay: line,
+  story: z.array(line).optional(),
   diagram: fileName.optional(),
   case: fileName.optional(),
 });
@@ -55,7 +56,8 @@ const shape = z.object({
       undecided: count,
       faults: counts,
       excluded: counts,
-      // Shards of earlier versions have no coverage and no remarks.
+      // Shards of earlier versions lack these three.
+      shortWalks: count.default(0),
       coverage: z.record(line, z.object({ times: count, seeds: count })).default({}),
       remarks: z.array(violation.pick({ seed: true, kind: true, detail: true }).extend({ mode: line })).default([]),
       failure: violation.nullable(),

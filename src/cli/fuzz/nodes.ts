@@ -96,6 +96,7 @@ export const fuzzNodes = async (command: Command, flags: TypedFlags): Promise<Fu
 const tallyOf = ({ ended, remarks = [] }: Verdict, seed: number, earlier: readonly string[]): Tally => ({
   seeds: 1,
   commands: ended?.outcome.history?.operations ?? 0,
+  shortWalks: 0,
   undecided: ended?.result.checks.linearizable === "unknown" ? 1 : 0,
   faults: ended?.result.faults?.injected ?? {},
   excluded: {},

@@ -7,7 +7,7 @@ import type { Command } from "../command.ts";
 import { plural } from "../../report/text.ts";
 import { table } from "../../report/terminal/table.ts";
 import { failure, prose } from "../../report/terminal/terminal.ts";
-import { findingHelp, findingMeaning } from "../../report/spacetime/finding.ts";
+import { findingHelp, findingMeaning, noProof } from "../../report/spacetime/finding.ts";
 
 const violationFound = 1;
 const undecided = 3;
@@ -39,6 +39,8 @@ export interface FuzzViolation {
   readonly kind: string;
   readonly detail: string;
   readonly replay: string;
+  /** The lines that tell a shrunk walk step by step. Only the first violation has them, and only if they are few. */
+  readonly story?: readonly string[] | undefined;
   /** The diagram's file. Only the first violation has one. */
   readonly diagram?: string | undefined;
   /** The file for `--case`. Only the first violation has one. */
@@ -55,6 +57,7 @@ export const fuzzResult = (
   protocol,
   seeds: tally.seeds,
   commands: tally.commands,
+  shortWalks: tally.shortWalks,
   undecided: tally.undecided,
   faults: tally.faults,
   excluded: tally.excluded,
@@ -74,12 +77,14 @@ export interface FuzzEnd {
   readonly underWay?: readonly number[] | null;
   /** If this is true, the faults and rare states are listed. */
   readonly verbose?: boolean | undefined;
+  /** This is true if `showFuzzList` follows, and says once what a pass means. */
+  readonly isInList?: boolean;
 }
 
 export const showFuzz = (
   command: Command,
   result: FuzzResult,
-  { asked, unrepeatable = false, underWay = null, verbose = false }: FuzzEnd,
+  { asked, unrepeatable = false, underWay = null, verbose = false, isInList = false }: FuzzEnd,
 ): void => {
   const { seeds, violations, replayed } = result;
   const isComplete = underWay === null && seeds >= asked;
@@ -109,23 +114,25 @@ export const showFuzz = (
       prose(`! warning: ${detail}\n  To repeat this run, use --seed ${seed} --seeds 1${mode && ` --mode ${mode}`}`),
     );
   showCounts(command, result, verbose);
+  if (violations.length === 0 && replayed === undefined && !isInList) command.log(prose(noProof));
   process.exitCode = exitCodeOf(violations.length > 0, underWay !== null, result.undecided > 0);
 };
 
 /** Shows the first failure of each check. */
 const showViolations = (command: Command, violations: readonly FuzzViolation[]): void => {
   for (const [kind, [first, ...others]] of Map.groupBy(violations, (violation) => violation.kind)) {
-    const { seed, detail, replay } = first!;
+    const { seed, detail, story = [], replay } = first!;
     const more = `${plural(others.length, "more seed")} failed this check: ${others.map((other) => other.seed).join(", ")}`;
-    const lines = [detail, findingHelp(kind), `replay: ${replay}`, others.length > 0 && more].filter(Boolean);
+    const lines = [detail, ...story, findingHelp(kind), `replay: ${replay}`, others.length > 0 && more].filter(Boolean);
     command.log(`${failure(`seed ${seed}: ${findingMeaning(kind)}\n${indented(lines.join("\n"))}`)}\n`);
   }
 };
 
 const showCounts = (command: Command, result: FuzzResult, verbose: boolean): void => {
-  const { protocol, seeds, commands, faults, excluded } = result;
+  const { protocol, seeds, shortWalks, commands, faults, excluded } = result;
   const injected = Object.values(faults).reduce((sum, count) => sum + count, 0);
-  const counts = `${plural(seeds, "seed")} with ${plural(commands, "operation")} and ${plural(injected, "injected fault")}`;
+  const walks = shortWalks === 0 ? "" : `${plural(shortWalks, "short walk")}, `;
+  const counts = `${plural(seeds, "seed")} with ${walks}${plural(commands, "operation")} and ${plural(injected, "injected fault")}`;
   command.log(prose(`${protocol}: ${counts}${verbose ? "" : " · more: --verbose"}`));
   if (!verbose) return;
   command.log(prose(`injected faults: ${listed(faults)}`));
@@ -141,7 +148,7 @@ export const showFuzzList = (command: Command, { results }: FuzzResults, isInter
   if (failed.length > 0) command.log(failure(`failed: ${failed.join(", ")}`));
   else if (isInterrupted) command.log(`- interrupted at ${results.at(-1)!.protocol}`);
   else if (open.length > 0) command.log(`? not decided: ${open.join(", ")}`);
-  else command.log(`✓ no violation found in ${results.length} protocols`);
+  else command.log(`${prose(noProof)}\n✓ no violation found in ${results.length} protocols`);
   process.exitCode = exitCodeOf(failed.length > 0, isInterrupted, open.length > 0);
 };
 

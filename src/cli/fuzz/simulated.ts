@@ -3,6 +3,8 @@ import { join } from "node:path";
 import { type FuzzOutcome, fuzz } from "../../extras/fuzz/fuzz.ts";
 import { replayOf } from "../../extras/fuzz/replay.ts";
 import type { Failure } from "../../extras/fuzz/task.ts";
+import { withShortLivedObjects } from "../../hosts/runtime/tuning/v8.ts";
+import { storyOf } from "../../report/spacetime/story.ts";
 import { shardSuffix } from "../../sdk/text/shard.ts";
 import { quoted } from "../../sdk/text/shell.ts";
 import type { Command } from "../command.ts";
@@ -43,14 +45,17 @@ const fuzzProtocol = async (command: Command, campaign: Campaign, signal?: Abort
     replay: replay(failure),
   });
   const violations = outcome.failures.map(violationOf);
-  const { replayed } = outcome;
+  const { replayed, traced } = outcome;
+  const story = traced !== null && "walk" in traced.kept ? storyOf(traced.run, traced.kept.walk) : [];
+  if (violations[0] !== undefined && story.length > 0) violations[0] = { ...violations[0], story };
   showFuzz(command, fuzzResult(name, outcome, violations, replayed), {
     asked: kept === null ? settings.seeds : 1,
-    unrepeatable: outcome.traced?.findings.length === 0,
+    unrepeatable: traced?.findings.length === 0,
     underWay: outcome.interrupted,
     verbose: flags.verbose,
+    isInList: signal !== undefined,
   });
-  if (outcome.traced !== null) {
+  if (traced !== null) {
     const { saveCase, saveDiagram } = await import("./evidence.ts");
     const files = folder ?? join("results", "fuzz");
     const diagram = saveDiagram(command, name, outcome, replay, files, flags.diagram);
@@ -78,7 +83,7 @@ const outcomeOf = async (
     const rate = Math.round((done * 1000) / (performance.now() - started));
     line.show(`${bar(share)}${line.left(share)}  ${rate} seeds/s  ${failures} failures`);
   };
-  const outcome = await fuzz(settings, show, signal ?? onInterrupt());
+  const outcome = await withShortLivedObjects(() => fuzz(settings, show, signal ?? onInterrupt()));
   line.clear();
   return outcome;
 };

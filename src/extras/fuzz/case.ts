@@ -20,8 +20,12 @@ import type { TransactionTimes } from "./transactions.ts";
  */
 export const modes = ["time", "steps"] as const;
 /** Only some seeds run in these, which simulate time too: see narrow.ts, steady.ts and gateways/case.ts. */
-export const occasionalModes = ["narrow", "progress", "gateways"] as const;
-export type Mode = (typeof modes | typeof occasionalModes)[number];
+const occasionalModes = ["narrow", "progress", "gateways"] as const;
+/** The mode `short` has many short walks from a fresh cluster: see walk/turns.ts. */
+export const allModes = [...modes, "short", ...occasionalModes] as const;
+export type Mode = (typeof allModes)[number];
+
+export const isWalked = (mode: Mode | undefined): boolean => mode === "steps" || mode === "short";
 
 /** Overrides for what a seed draws. Flags set them, and shrinking tightens them. */
 export interface CaseLimits {

@@ -65,7 +65,7 @@ export const runKept = async (
 };
 
 const modeOf = (kept: Kept): Mode => {
-  if ("walk" in kept) return "steps";
+  if ("walk" in kept) return kept.walk.short === true ? "short" : "steps";
   if (kept.run.gateways !== undefined) return "gateways";
   return kept.run.steady !== undefined ? "progress" : kept.run.mbps !== undefined ? "narrow" : "time";
 };

@@ -56,7 +56,9 @@ export interface CaseOutcome {
   readonly undecided: number;
   /** How often the run reached each rare state. */
   readonly reached: ReadonlyMap<string, number>;
-  /** This is set in the mode `steps`. */
+  /** The number of walks in the mode `short`. */
+  readonly shortWalks?: number;
+  /** This is set in the modes `steps` and `short`. */
   readonly walk?: WalkCase;
 }
 
@@ -308,7 +310,7 @@ export const historyFindings = (
   { workload }: Subject,
   history: RecordedHistory,
   trace: Trace | undefined,
-  { readBy, transactions, seed }: Conditions & { readonly seed: number },
+  { readBy, transactions, seed, short }: Conditions & Pick<WalkCase, "seed" | "short">,
 ): { findings: Finding[]; undecided: number } => {
   const ofService = history instanceof ServiceHistory ? history.findings() : [];
   if (ofService.length > 0 || history.invoked === 0) return { findings: ofService, undecided: 0 };
@@ -335,7 +337,9 @@ export const historyFindings = (
   if (trace !== undefined && anomalies?.[0] !== undefined) markAnomaly(trace, history, anomalies[0]);
   // A short history often shows nothing, which other seeds make up for. For local reads the search is a second opinion.
   const isUndecided =
-    machine === undefined ? limit !== undefined && !isLocal : holds === "unknown" && history.operations.length > 0;
+    machine === undefined || short === true
+      ? limit !== undefined && !isLocal
+      : holds === "unknown" && history.operations.length > 0;
   return {
     findings: violations.map(({ check, detail }) => ({ kind: check === "invariants" ? "machine" : check, detail })),
     undecided: Number(isUndecided),

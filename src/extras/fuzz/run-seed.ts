@@ -1,6 +1,6 @@
 /** Runs a seed in the mode that its limits name. */
 import type { SimulationHooks } from "../../hosts/sim/world.ts";
-import type { CaseLimits, FuzzCase } from "./case.ts";
+import { isWalked, type CaseLimits, type FuzzCase } from "./case.ts";
 import { runCase, type CaseOutcome, type Subject } from "./run-case.ts";
 import { timedCaseOf } from "./timed.ts";
 import { walkSeed } from "./walked.ts";
@@ -15,5 +15,12 @@ export const runTimed = (
     ? runCase(subject, fuzzCase, hooks)
     : import("./gateways/run.ts").then(({ runWithGateways }) => runWithGateways(subject, fuzzCase, hooks));
 
-export const runSeed = (subject: Subject, seed: number, limits: CaseLimits): CaseOutcome | Promise<CaseOutcome> =>
-  limits.mode === "steps" ? walkSeed(subject, seed, limits) : runTimed(subject, timedCaseOf(subject, seed, limits));
+export const runSeed = (
+  subject: Subject,
+  seed: number,
+  limits: CaseLimits,
+  onWalk?: () => void,
+): CaseOutcome | Promise<CaseOutcome> =>
+  isWalked(limits.mode)
+    ? walkSeed(subject, seed, limits, onWalk)
+    : runTimed(subject, timedCaseOf(subject, seed, limits));

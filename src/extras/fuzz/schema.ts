@@ -149,6 +149,10 @@ export const walkCase = fields({
   clients: whole.min(1).max(maxClients),
   /** This is true if steps may make replicas traitors. */
   mayBetray: z.boolean().optional(),
+  /** This is true for a walk of the mode `short`. Unless it has the service, it ends with its last step. */
+  short: z.boolean().optional(),
+  /** If this is true, a record is durable as soon as it is written, so the walk has no `sync` steps. */
+  syncsAtOnce: z.boolean().optional(),
   options,
   steps: listOf(step),
 });

@@ -1,42 +1,111 @@
 /** Shrinks a walk that fails. */
-import type { Finding } from "./run-case.ts";
+import { sameBytes } from "../../sdk/core/bytes.ts";
+import type { Slice } from "../../sdk/core/slice.ts";
+import type { Step } from "../walk/step.ts";
+import type { Walk } from "../walk/walk.ts";
+import type { Finding, Subject } from "./run-case.ts";
+import { runWalk } from "./run-walk.ts";
 import type { WalkCase } from "./schema.ts";
 
-/** Removes halves, then quarters, and finally single steps and partitions, as long as the same checker reports a violation. */
+interface Failing {
+  readonly walk: WalkCase;
+  readonly finding: Finding;
+}
+
+/** This many attempts take a few seconds. */
+const maxAttempts = 3000;
+
+/**
+ * Removes steps and drawn conditions, as long as the same checker reports a violation. `onAttempt` is called before each run.
+ */
 export const shrinkWalk = (
+  subject: Subject,
   given: WalkCase,
   finding: Finding,
-  attempt: (walk: WalkCase) => Finding | undefined,
-): { walk: WalkCase; finding: Finding } => {
-  let best = { walk: given, finding };
+  onAttempt = (): void => {},
+): Failing => {
+  const frames = new WeakMap<Step, Slice>();
+  let best: Failing = { walk: given, finding };
   let left = maxAttempts;
-  for (let size = given.steps.length; size >= 1;) {
-    const before = best.walk.steps.length;
-    for (let at = 0; at < best.walk.steps.length && left > 0; left--) {
-      const walk = { ...best.walk, steps: best.walk.steps.toSpliced(at, size) };
-      const found = attempt(walk);
-      if (found === undefined) at += size;
-      else best = { walk, finding: found };
+  const improves = (candidate: WalkCase): boolean => {
+    if (left-- <= 0) return false;
+    onAttempt();
+    const { walk, findings } = runWalk(subject, candidate, (running) => aimed(running, candidate.steps, frames));
+    const same = findings.find(({ kind }) => kind === finding.kind);
+    if (same !== undefined) best = { walk: walk!, finding: same };
+    return same !== undefined;
+  };
+  // The first run notes which message each step delivers.
+  if (!improves(given)) return best;
+  for (let before; before !== best;) {
+    before = best;
+    for (const simpler of simplifications) {
+      const candidate = simpler(best.walk);
+      if (candidate !== undefined) improves(candidate);
     }
-    // A step may be needless only once another is gone.
-    if (size > 1 || best.walk.steps.length === before || left === 0) size = Math.floor(size / 2);
-  }
-  for (const walk of [withoutLastPartition(best.walk), withoutDeaths(best.walk)]) {
-    const found = walk && attempt(walk);
-    if (found !== undefined) return shrinkWalk(walk!, found, attempt);
+    // An exchange of messages can only go as a whole, so all short stretches are tried.
+    for (let size = best.walk.steps.length; size >= 1; size = size > longestStretch ? Math.ceil(size / 2) : size - 1) {
+      const stride = size > longestStretch || best.walk.steps.length > 100 ? size : 1;
+      for (let at = 0; at < best.walk.steps.length && left > 0;)
+        if (!improves({ ...best.walk, steps: best.walk.steps.toSpliced(at, size) })) at += stride;
+    }
   }
   return best;
 };
 
-const withoutDeaths = ({ transactions, ...walk }: WalkCase): WalkCase | undefined =>
-  (transactions?.deaths ?? 0) === 0 ? undefined : { ...walk, transactions: { ...transactions!, deaths: 0 } };
+const longestStretch = 8;
 
-/** Its range joins the one before it, and the moves that name it become impossible. */
-const withoutLastPartition = (walk: WalkCase): WalkCase | undefined => {
-  const { partitioning } = walk;
-  if (partitioning === undefined || partitioning.splits.length === 1) return undefined;
-  return { ...walk, partitioning: { ...partitioning, splits: partitioning.splits.slice(0, -1) } };
+/**
+ * A step names a message by its place on its link, which changes when an earlier step is removed. So each step is aimed again at
+ * the message that it delivered before, or else at one of the same type, and is left out if there is none.
+ */
+function* aimed(walk: Walk, steps: readonly Step[], frames: WeakMap<Step, Slice>): Generator<Step> {
+  const inOrder = walk.excludes.includes("reorder");
+  const keepsClocks = walk.excludes.includes("clock");
+  for (const step of steps) {
+    // Without the time that passed before it, this timer would make the replica's clock jump.
+    if (step.type === "timer" && keepsClocks && walk.nodes[step.replica]!.wait > 0) continue;
+    if ((step.type !== "message" && step.type !== "loss") || inOrder) {
+      yield step;
+      continue;
+    }
+    const onLink = walk.flights
+      .filter(({ from, to }) => from === step.from && to === step.to)
+      .map(({ frame }) => frame);
+    const place = placeOf(frames.get(step), step.place, onLink);
+    if (onLink[place] === undefined) continue;
+    const again = { ...step, place };
+    frames.set(again, onLink[place]);
+    yield again;
+  }
+}
+
+const bytesOf = ({ bytes, start, end }: Slice): Uint8Array => bytes.subarray(start, end);
+
+const placeOf = (wanted: Slice | undefined, place: number, onLink: readonly Slice[]): number => {
+  if (wanted === undefined) return place;
+  const equal = onLink.findIndex((frame) => sameBytes(bytesOf(frame), bytesOf(wanted)));
+  return equal >= 0 ? equal : onLink.findLastIndex(({ bytes, start }) => bytes[start] === wanted.bytes[wanted.start]);
 };
 
-/** This many attempts take a second or two. */
-const maxAttempts = 2000;
+/** Each returns a walk with one condition less, or undefined if the walk does not have it. */
+const simplifications: readonly ((walk: WalkCase) => WalkCase | undefined)[] = [
+  (walk) => (walk.syncsAtOnce === true ? undefined : { ...walk, syncsAtOnce: true }),
+  ({ batch, ...walk }) => (batch === undefined ? undefined : { ...walk, steps: walk.steps.map(alone) }),
+  ({ mix, ...walk }) => (mix === undefined ? undefined : walk),
+  // An option may be valid only together with another, so they go all at once.
+  (walk) => (Object.keys(walk.options).length === 0 ? undefined : { ...walk, options: {} }),
+  ({ transactions, ...walk }) =>
+    (transactions?.deaths ?? 0) === 0 ? undefined : { ...walk, transactions: { ...transactions!, deaths: 0 } },
+  // The last range joins the one before it, and the moves that name it become impossible.
+  ({ partitioning, ...walk }) =>
+    partitioning === undefined || partitioning.splits.length === 1
+      ? undefined
+      : { ...walk, partitioning: { ...partitioning, splits: partitioning.splits.slice(0, -1) } },
+];
+
+const alone = (step: Step): Step => {
+  if (step.type !== "request") return step;
+  const { others: _, held: __, ...request } = step;
+  return request;
+};

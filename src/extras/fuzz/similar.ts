@@ -34,6 +34,7 @@ const runSimilar = async (subject: Subject, kept: Kept, seed: number): Promise<[
   };
   const outcome = walkSeed(fixed, seed, {
     ...limitsFor(protocol, fixed.options),
+    mode: kept.walk.short === true ? "short" : "steps",
     replicas: replicas - spares,
     changesMembers: spares > 0,
     readBy,

@@ -26,6 +26,7 @@ export interface Tally {
   /** The number of seeds that were run. */
   readonly seeds: number;
   readonly commands: number;
+  readonly shortWalks: number;
   readonly undecided: number;
   readonly faults: FaultCounts;
   /** The faults that were drawn and skipped, because the protocol's fault model excludes them. */
@@ -48,15 +49,16 @@ export interface SeedRange<F> extends Tally {
 export const maxFailures = 10;
 
 export const sumOf = (tallies: readonly Tally[]): Tally => {
-  const sum = { seeds: 0, commands: 0, undecided: 0, faults: {}, excluded: {} };
+  const sum = { seeds: 0, commands: 0, shortWalks: 0, undecided: 0, faults: {}, excluded: {} };
   const reached = new Map<string, Reached>();
-  for (const { seeds, commands, undecided, faults, excluded, coverage } of tallies) {
+  for (const { seeds, commands, shortWalks, undecided, faults, excluded, coverage } of tallies) {
     for (const [state, more] of Object.entries(coverage)) {
       const before = reached.get(state) ?? { times: 0, seeds: 0 };
       reached.set(state, { times: before.times + more.times, seeds: before.seeds + more.seeds });
     }
     sum.seeds += seeds;
     sum.commands += commands;
+    sum.shortWalks += shortWalks;
     sum.undecided += undecided;
     addCounts(sum.faults, faults);
     addCounts(sum.excluded, excluded);
@@ -73,7 +75,7 @@ export const tallyOf = (outcomes: readonly CaseOutcome[], states: readonly strin
     const times = outcomes.reduce((sum, { reached }) => sum + (reached.get(state) ?? 0), 0);
     return [state, { times, seeds: Math.min(times, 1) }];
   });
-  const sum = sumOf(outcomes.map((outcome) => ({ ...outcome, seeds: 0, coverage: {}, remarks: [] })));
+  const sum = sumOf(outcomes.map((outcome) => ({ shortWalks: 0, ...outcome, seeds: 0, coverage: {}, remarks: [] })));
   return { ...sum, seeds: 1, coverage: byName(coverage) };
 };
 

@@ -8,7 +8,7 @@ import { withFiles } from "../../hosts/plugins/option-files.ts";
 import { statesOf } from "../../hosts/sim/coverage.ts";
 import { latestRevision } from "../../hosts/sim/revisions.ts";
 import type { TracedRun } from "../../hosts/sim/trace.ts";
-import { modes, type CaseLimits, type FuzzCase } from "./case.ts";
+import { isWalked, modes, type CaseLimits, type FuzzCase } from "./case.ts";
 import { allowsGateways } from "./gateways/case.ts";
 import { statesFor } from "./machine.ts";
 import { hasPartitions, partitionsOf } from "./partitions.ts";
@@ -44,7 +44,7 @@ export interface FuzzTask {
   readonly limits: CaseLimits;
   /** If this is false, failures are reported as they were found. */
   readonly shrink: boolean;
-  /** A counter of the runs that have begun, in shared memory, for the watchdog. */
+  /** Counters of the runs and of the walks that have begun, in shared memory, for the watchdog. */
   readonly begun?: Int32Array;
 }
 
@@ -53,7 +53,7 @@ export interface Failure {
   readonly seed: number;
   readonly finding: Finding;
   readonly limits: CaseLimits;
-  /** In the mode `steps`, this is the walk that reproduces it. */
+  /** In the modes `steps` and `short`, this is the walk that reproduces it. */
   readonly walk?: WalkCase | undefined;
 }
 
@@ -86,7 +86,7 @@ export const trace = async ({ subject: spec, seed, limits, kept }: TraceTask): P
   const subject = await subjectOf(spec);
   const given: Kept =
     kept ??
-    (limits.mode === "steps"
+    (isWalked(limits.mode)
       ? { walk: walkSeed(subject, seed, limits).walk! }
       : { run: timedCaseOf(subject, seed, limits) });
   const drawn = "walk" in given ? given.walk : given.run;
@@ -130,7 +130,7 @@ export default async ({
   seeds,
   limits: given,
   shrink: smaller,
-  begun = new Int32Array(1),
+  begun = new Int32Array(2),
 }: FuzzTask): Promise<FuzzTaskResult> => {
   const subject = await subjectOf(spec);
   const states = statesOf(
@@ -142,21 +142,17 @@ export default async ({
     Atomics.add(begun, 0, 1);
     return outcome();
   };
+  const countWalk = (): void => void Atomics.add(begun, 1, 1);
   /** Returns null if no checker has found anything. */
   const failureOf = async (seed: number, limits: CaseLimits, outcomes: CaseOutcome[]): Promise<Failure | null> => {
-    const outcome = await counted(() => runSeed(subject, seed, limits));
+    const outcome = await counted(() => runSeed(subject, seed, limits, countWalk));
     outcomes.push(outcome);
     const [first] = outcome.findings;
     if (first === undefined) return null;
     const { walk } = outcome;
     if (!smaller) return { seed, finding: first, limits, walk };
     const sameOf = ({ findings }: CaseOutcome): Finding | undefined => findings.find(({ kind }) => kind === first.kind);
-    if (walk !== undefined)
-      return {
-        seed,
-        limits,
-        ...shrinkWalk(walk, first, (candidate) => sameOf(counted(() => walkAgain(subject, candidate)))),
-      };
+    if (walk !== undefined) return { seed, limits, ...shrinkWalk(subject, walk, first, countWalk) };
     const draw = (within: CaseLimits): FuzzCase => timedCaseOf(subject, seed, within);
     const shrunk = await shrink(draw, limits, first, async (candidate) =>
       sameOf(await counted(() => runTimed(subject, candidate))),
@@ -179,8 +175,9 @@ export default async ({
 };
 
 /**
- * Returns the runs of a seed. Unless the limits say otherwise, it runs in both modes, some seeds again with partitions, and
- * others again with transactions. A few seeds also run in one of the occasional modes. If a seed has the service,
+ * Returns the runs of a seed. Unless the limits say otherwise, it runs in `short`, `time` and `steps`, some seeds again with
+ * partitions, and others again with transactions. The short walks come first, because their failures are the easiest to read.
+ * A few seeds also run in one of the occasional modes. If a seed has the service,
  * one run with gateways replaces all those in `time` and `steps` but the first walk, which keeps the seed's cost.
  */
 export const limitsOf = (given: CaseLimits, seed: number): CaseLimits[] => {
@@ -197,7 +194,7 @@ export const limitsOf = (given: CaseLimits, seed: number): CaseLimits[] => {
     : variants;
   if (seed % occasion === 0) runs.push({ ...last, mode: "narrow" });
   if (seed % occasion === occasion - 1 && allowsSteadyLoad(given)) runs.push({ ...given, mode: "progress" });
-  return runs;
+  return [...variantsOf({ ...given, mode: "short" }, seed), ...runs];
 };
 
 /** One seed in this many runs in each occasional mode. The number is odd, so that they meet partitions and transactions. */

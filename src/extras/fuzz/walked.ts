@@ -1,4 +1,4 @@
-/** Runs a seed in the mode `steps`, as a series of walks whose steps are drawn one by one. */
+/** Runs a seed in the mode `steps` or `short`, as a series of walks whose steps are drawn one by one. */
 import { capabilitiesOf } from "../../sdk/core/capabilities.ts";
 import type { ReplicaId } from "../../sdk/core/ids.ts";
 import { createRandom, type Random } from "../../sdk/core/random.ts";
@@ -11,6 +11,7 @@ import { races } from "../walk/races.ts";
 import { Relay } from "../walk/relay.ts";
 import type { Step } from "../walk/step.ts";
 import { outlastsLoss } from "../walk/tolerance.ts";
+import { Turns } from "../walk/turns.ts";
 import { twins } from "../walk/twins.ts";
 import type { Walk } from "../walk/walk.ts";
 import { sizeOf, type CaseLimits } from "./case.ts";
@@ -58,35 +59,49 @@ const withMoves: Kind = {
   variety: { options: 1, tries: 0.2, largerQuorums: 0.6, mix: 0.4, usualReads: 0.4 },
 };
 
+/** Most short walks have the usual conditions, because each rare one makes the contest that they look for rarer still. */
+const inTurns: Kind = {
+  steps: (walk, random) => new Turns(walk, random).steps(),
+  variety: { options: 0.4, tries: 0, largerQuorums: 0.3, mix: 0.03, usualReads: 0.6 },
+};
+
+/** The number of a seed's walks in the mode `short`. With partitions or transactions it has a twentieth of them. */
+export const shortWalksPerSeed = 200;
+
 const repeated = (kind: Kind, times: number): Kind[] => Array.from({ length: times }, () => kind);
 
 /** Returns the kinds of a seed's walks. They run from the last to the first, because the short ones finish sooner. */
 export const kindsOf = ({ protocol }: Subject, limits: CaseLimits): Kind[] =>
-  hasPartitions(limits)
-    ? repeated(withMoves, 2)
-    : hasTransactions(limits)
-      ? [long, inActs, inEpisodes]
-      : (limits.traitors ?? 0) !== 0
-        ? [
-            long,
-            inEpisodes,
-            inActs,
-            ...repeated(inRaces, capabilitiesOf(protocol).multicast ? 1 : 0),
-            ...repeated(withTwins, 4),
-          ]
-        : [
-            ...repeated(long, 3),
-            ...repeated(inActs, 4),
-            ...repeated(relay, 4),
-            ...repeated(inEpisodes, 3),
-            ...repeated(inRaces, capabilitiesOf(protocol).multicast ? 3 : 0),
-          ];
+  limits.mode === "short"
+    ? repeated(inTurns, shortWalksPerSeed / (hasPartitions(limits) || hasTransactions(limits) ? 20 : 1))
+    : hasPartitions(limits)
+      ? repeated(withMoves, 2)
+      : hasTransactions(limits)
+        ? [long, inActs, inEpisodes]
+        : (limits.traitors ?? 0) !== 0
+          ? [
+              long,
+              inEpisodes,
+              inActs,
+              ...repeated(inRaces, capabilitiesOf(protocol).multicast ? 1 : 0),
+              ...repeated(withTwins, 4),
+            ]
+          : [
+              ...repeated(long, 3),
+              ...repeated(inActs, 4),
+              ...repeated(relay, 4),
+              ...repeated(inEpisodes, 3),
+              ...repeated(inRaces, capabilitiesOf(protocol).multicast ? 3 : 0),
+            ];
 
-/** Runs the seed's walks until one has a finding. */
-export const walkSeed = (subject: Subject, seed: number, limits: CaseLimits): CaseOutcome => {
+/** Runs the seed's walks until one has a finding. `onWalk` is called before each. */
+export const walkSeed = (subject: Subject, seed: number, limits: CaseLimits, onWalk = (): void => {}): CaseOutcome => {
   const outcomes: CaseOutcome[] = [];
-  for (let nth = kindsOf(subject, limits).length - 1; nth >= 0 && (outcomes.at(-1)?.findings.length ?? 0) === 0; nth--)
-    outcomes.push(walkOnce(subject, seed, nth, limits));
+  const kinds = kindsOf(subject, limits);
+  for (let nth = kinds.length - 1; nth >= 0 && (outcomes.at(-1)?.findings.length ?? 0) === 0; nth--) {
+    onWalk();
+    outcomes.push(walkOnce(subject, seed, nth, limits, kinds[nth]));
+  }
   const faults: FaultCounts = {};
   const reached = new Map<string, number>();
   for (const outcome of outcomes) {
@@ -94,28 +109,50 @@ export const walkSeed = (subject: Subject, seed: number, limits: CaseLimits): Ca
     for (const [state, times] of outcome.reached) reached.set(state, (reached.get(state) ?? 0) + times);
   }
   const [commands, undecided] = [sumOf(outcomes, "commands"), sumOf(outcomes, "undecided")];
-  return { ...outcomes.at(-1)!, commands, undecided, faults, reached };
+  return {
+    ...outcomes.at(-1)!,
+    commands,
+    undecided,
+    faults,
+    reached,
+    shortWalks: limits.mode === "short" ? outcomes.length : 0,
+  };
 };
 
 const sumOf = (outcomes: readonly CaseOutcome[], name: "commands" | "undecided"): number =>
   outcomes.reduce((sum, outcome) => sum + outcome[name], 0);
 
 /** Runs one of a seed's walks: see `kindsOf`. */
-export const walkOnce = (subject: Subject, seed: number, nth: number, limits: CaseLimits): CaseOutcome => {
-  const random = createRandom(seed, `walk ${nth}`);
-  const kind = kindsOf(subject, limits)[nth]!;
+export const walkOnce = (
+  subject: Subject,
+  seed: number,
+  nth: number,
+  limits: CaseLimits,
+  kind = kindsOf(subject, limits)[nth]!,
+): CaseOutcome => {
+  const isShort = kind === inTurns;
+  const streamFor = (purpose: string): Random => createRandom(seed, `${isShort ? "short " : ""}walk ${nth}${purpose}`);
+  const random = streamFor("");
+  // A short walk usually has the smallest cluster, and neither spares nor the service.
+  const isPlain = isShort && random.below(5) > 0;
   const { steps, variety, isLarge = false } = kind;
   const drawn = sizeOf(random, limits.sizes);
   // Five is the fewest at which a minority has a leader and a follower, or can count a vote twice and win.
-  const preferred = isLarge ? [3, 5, 5, drawn][random.below(4)]! : drawn;
+  const smallest = limits.sizes?.find((size) => size >= 3) ?? 3;
+  const preferred = isLarge ? [3, 5, 5, drawn][random.below(4)]! : isPlain ? smallest : drawn;
   const members = limits.replicas ?? (limits.sizes?.includes(preferred) === false ? drawn : preferred);
-  const forSpares = createRandom(seed, `walk ${nth} members`);
-  const spares = limits.changesMembers === true ? sparesOf(forSpares) || (isLarge ? forSpares.below(2) : 0) : 0;
+  const forSpares = streamFor(" members");
+  const spares =
+    limits.changesMembers === true && !isPlain ? sparesOf(forSpares) || (isLarge ? forSpares.below(2) : 0) : 0;
   const replicas = members + spares;
   const conditions = conditionsOf(subject, { replicas, spares }, limits.readBy, random, variety);
   const isCrowded = (conditions.mix?.puts ?? 0) > 0;
-  const clients = members * (limits.clients ?? (isCrowded ? 3 : 1 + random.below(3)));
-  const service = serviceConditionsOf(subject.protocol, createRandom(seed, `walk ${nth} service`), limits.service);
+  const clients = members * (limits.clients ?? (isCrowded ? 3 : 1 + random.below(isShort ? 2 : 3)));
+  const service = serviceConditionsOf(
+    subject.protocol,
+    streamFor(" service"),
+    limits.service ?? (isPlain ? false : undefined),
+  );
   const plain = {
     seed,
     nth,
@@ -123,24 +160,25 @@ export const walkOnce = (subject: Subject, seed: number, nth: number, limits: Ca
     ...(spares === 0 ? {} : { spares }),
     clients,
     ...((limits.traitors ?? 0) !== 0 && { mayBetray: true }),
+    ...(isShort && { short: true, syncsAtOnce: random.below(4) > 0 }),
     ...conditions,
     ...service,
     steps: [],
   };
-  const forTransactions = createRandom(seed, `walk ${nth} transactions`);
+  const forTransactions = streamFor(" transactions");
   const ofOneGroup = hasTransactions(limits)
     ? { ...plain, ...withTransactions(subject, plain, limits, forTransactions) }
     : plain;
-  const forPartitions = createRandom(seed, `walk ${nth} partitions`);
+  const forPartitions = streamFor(" partitions");
   const given = hasPartitions(limits)
     ? {
         ...ofOneGroup,
         ...withPartitions(subject, ofOneGroup, placementOf(forPartitions, limits), limits, forPartitions),
       }
     : ofOneGroup;
-  const forExtras = createRandom(seed, `walk ${nth} extras`);
-  const forHints = createRandom(seed, `walk ${nth} hints`);
-  const forTraitors = createRandom(seed, `walk ${nth} traitors`);
+  const forExtras = streamFor(" extras");
+  const forHints = streamFor(" hints");
+  const forTraitors = streamFor(" traitors");
   // The other kinds of walk split the cluster by themselves, and rely on the links that they have left standing.
   return runWalk(subject, given, (walk) => {
     const traitors = traitorsOfWalk(walk, forTraitors, limits);

@@ -10,18 +10,18 @@ export type TaskOutcome =
   | { readonly result: FuzzTaskResult }
   | { readonly index: number; readonly kind: "hang" | "exception" | "interrupted"; readonly why: string };
 
-/** `timeout` is the limit for one run, in ms of real time. A hang is detected within twice that time. */
+/** `timeout` is the limit for one run or walk, in ms of real time. A hang is detected within twice that time. */
 export const runWithWatchdog = async (
   pool: Piscina,
   task: FuzzTask,
   timeout: number,
   signal: AbortSignal,
 ): Promise<TaskOutcome> => {
-  const begun = new Int32Array(new SharedArrayBuffer(4));
+  const begun = new Int32Array(new SharedArrayBuffer(8));
   const stuck = new AbortController();
   let before = -1;
   const watch = setInterval(() => {
-    const now = Atomics.load(begun, 0);
+    const now = Atomics.load(begun, 0) + Atomics.load(begun, 1);
     if (now === before) stuck.abort();
     before = now;
   }, timeout);

@@ -10,6 +10,15 @@ import { historyFindings, type Subject } from "../fuzz/run-case.ts";
 import { simulateProtocol, type TestRun } from "./simulation.ts";
 import { plural } from "../../report/text.ts";
 
+export interface ConformanceCase {
+  readonly name: string;
+  /** Throws an `Error` that says what is wrong and how to replay it. The outcome is deterministic. */
+  readonly run: () => Promise<void>;
+}
+
+export const failureText = (name: string, lines: readonly string[], replay: string): string =>
+  [name, ...lines.map((line) => line.replaceAll(/^/gm, "  ")), `  replay: ${replay}`].join("\n");
+
 /** A case passes if `failures` yields nothing. */
 export interface Case {
   readonly name: string;

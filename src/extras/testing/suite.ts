@@ -22,24 +22,33 @@ import { walkSeed } from "../fuzz/walked.ts";
 import { aliased, settingsFor } from "../../hosts/plugins/alias.ts";
 import { accepts, loadProtocol, loadWorkload, resolvePlugin, validateOptions } from "../../hosts/plugins/modules.ts";
 import { abilityCases } from "./abilities.ts";
-import { bounded, checkedRun, maxMessages, sampleOf, shortestTurn, type Case } from "./case.ts";
+import {
+  bounded,
+  checkedRun,
+  failureText,
+  maxMessages,
+  sampleOf,
+  shortestTurn,
+  type Case,
+  type ConformanceCase,
+} from "./case.ts";
 import { decoded, encoded } from "./codecs.ts";
 import { linkPatterns, patternText, serviceUnder } from "./link-patterns.ts";
 import { progressRunsFor } from "./progress-runs.ts";
+import { shortWalksCase } from "./short-walks.ts";
 import { simulateProtocol, traceOf, type TestRun } from "./simulation.ts";
 import { takeoverCases } from "./takeovers.ts";
 import { conformanceRunsFor } from "./conformance-runs.ts";
 
-export interface ConformanceCase {
-  readonly name: string;
-  /** Throws an `Error` that says what is wrong and how to replay it. The outcome is deterministic. */
-  readonly run: () => Promise<void>;
-}
+export type { ConformanceCase };
 
 export interface SuiteOptions {
   /** The protocol's options, as after `--set`. */
   readonly options?: Readonly<Record<string, string>>;
-  /** The number of runs under random faults, 50 by default. With fewer, only that share of the link patterns and schedules runs. */
+  /**
+   * The number of runs under random faults, 50 by default. There are 400 short walks for each. With fewer, only that share of the
+   * link patterns and schedules runs.
+   */
   readonly seeds?: number;
   /** Receives what a passing case has found that is worth knowing, such as link patterns that interrupt service. */
   readonly onRemark?: (remark: string) => void;
@@ -127,9 +136,6 @@ const runAndReport = async (name: string, failures: Case["failures"], replay: st
   }
   if (found.length > 0) throw new Error(failureText(name, found.slice(0, shown), replay));
 };
-
-const failureText = (name: string, lines: readonly string[], replay: string): string =>
-  [name, ...lines.map((line) => line.replaceAll(/^/gm, "  ")), `  replay: ${replay}`].join("\n");
 
 const codecCases = ({ messages, records }: Protocol): Case[] =>
   [
@@ -333,6 +339,7 @@ const fuzzCases = (
       accepts(protocol, options, sizes[0]!, kind),
   );
   return [
+    shortWalksCase(subject, 2 * seeds, typed),
     caseFor("random faults", seeds, "log"),
     ...kinds.map((kind) => caseFor(`${kind} reads under faults`, Math.ceil(seeds / kinds.length), kind)),
     caseFor("faults on narrow links", Math.ceil(seeds / 10), "log", "narrow"),

@@ -144,7 +144,10 @@ export class WalkedReplica extends CheckedReplica implements EngineHost {
   append(bytes: Uint8Array, length: number): boolean {
     this.trace?.persisted(this.#walk.now, this.lane, bytes.subarray(0, length));
     this.journal.append(bytes, length);
-    return false;
+    this.#walk.written++;
+    if (this.#walk.settings.syncsAtOnce !== true) return false;
+    this.journal.sync(1);
+    return true;
   }
 
   setTimer(timer: number, delay: Micros): void {

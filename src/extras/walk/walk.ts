@@ -60,6 +60,8 @@ export interface WalkSettings extends Programs, Pick<SimulationSettings, "transa
   readonly waitsInLine?: boolean | undefined;
   /** See `NodeSettings.mayBetray`. */
   readonly mayBetray?: boolean | undefined;
+  /** If this is true, a record is durable as soon as it is written. */
+  readonly syncsAtOnce?: boolean | undefined;
   readonly seed: number;
   readonly coverage?: Coverage | undefined;
 }
@@ -70,7 +72,7 @@ export interface Flight {
   readonly to: NodeId;
   readonly group: GroupId;
   readonly frame: Slice;
-  /** `Draw` holds the message back until that step. */
+  /** The generator of the steps holds the message back until then, in a unit of its own. */
   waitsUntil: number;
 }
 
@@ -101,6 +103,8 @@ export class Walk {
   now: Micros = 0;
   /** The messages sent so far. */
   sent = 0;
+  /** The records that all replicas have written so far. */
+  written = 0;
   /** The leaders of the first group, in the order of their elections. */
   readonly elected: ReplicaId[] = [];
   /** How often the first group has decided a position above all earlier ones. */

@@ -45,3 +45,5 @@ export const findingMeaning = (kind: string): string =>
   isCheck(kind) ? `${checks[kind][0]} (failed check: "${checkTitle(kind)}")` : (others[kind] ?? kind);
 
 export const findingHelp = (kind: string): string | undefined => (isCheck(kind) ? checks[kind][1] : undefined);
+
+export const noProof = "A pass is no proof: a bug that needs several rare events in one order can stay hidden.";

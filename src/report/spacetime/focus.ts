@@ -5,6 +5,8 @@ import { stepsOf } from "./steps.ts";
 
 export interface Focus {
   readonly events: ReadonlySet<number>;
+  /** The event that the checker refused, and those that it contradicts. */
+  readonly conflicting: readonly number[];
   /** What the protocol's messages call the positions that were decided, as in `leader=3 number=5`. */
   readonly names: ReadonlyMap<number, string>;
 }
@@ -54,7 +56,11 @@ export function focusOf(run: TracedRun): Focus | null {
       kept.add(event);
   }
   if (!sent.some((message) => kept.has(message))) return null;
-  return { events: new Set(kept.values().map(({ index }) => index)), names };
+  return {
+    events: new Set(kept.values().map(({ index }) => index)),
+    conflicting: conflicting.map(({ index }) => index),
+    names,
+  };
 }
 
 const ofType = <Type extends Linked["type"]>(events: readonly Linked[], type: Type) =>

@@ -234,9 +234,7 @@ describe("chance decides", () => {
       .map((at) => walkSeed(subject, at + 1, {}))
       .find(({ findings }) => findings.length > 0)!;
     const [finding] = failed.findings;
-    const shrunk = shrinkWalk(failed.walk!, finding!, (walk) =>
-      walkAgain(subject, walk).findings.find(({ kind }) => kind === finding!.kind),
-    );
+    const shrunk = shrinkWalk(subject, failed.walk!, finding!);
     expect(shrunk.finding.kind).toBe(finding!.kind);
     expect(shrunk.walk.steps.length).toBeLessThan(60);
     expect(shrunk.walk.steps.length).toBeLessThan(failed.walk!.steps.length / 4);

@@ -39,10 +39,10 @@ const counts = (limits, seed) => limitsOf(limits, seed).map(({ partitions = 1 })
 
 test("every fourth seed runs again with partitions, unless the limits decide", () => {
   expect(firstSeeds(8).map((seed) => counts({ mode: "time" }, seed).length)).toEqual([1, 1, 1, 2, 1, 1, 1, 2]);
-  expect(counts({}, 4).map((count) => count > 1)).toEqual([false, false, true, true]);
+  expect(counts({}, 4).map((count) => count > 1)).toEqual([false, true, false, false, true, true]);
   for (const limits of [{ partitions: 1 }, { readBy: "local" }, { faults: [] }])
-    expect(counts(limits, 4)).toEqual([1, 1]);
-  expect(counts({ partitions: 5 }, 3)).toEqual([5, 5]);
+    expect(counts(limits, 4)).toEqual([1, 1, 1]);
+  expect(counts({ partitions: 5 }, 3)).toEqual([5, 5, 5]);
 });
 
 test("the layout is drawn unless it is given, and even the workload's three keys give nine ranges", simulation, () => {

@@ -54,6 +54,19 @@ export const withLateCompiler = async <T>(work: () => Promise<T>): Promise<T> =>
   }
 };
 
+/**
+ * Has V8 allocate all objects in the young generation during `work`, which builds and drops many small clusters. Otherwise it
+ * decides early that some parts of a cluster live long, and those keep each dead cluster alive, which costs a third of the speed.
+ */
+export const withShortLivedObjects = async <T>(work: () => Promise<T>): Promise<T> => {
+  setFlagsFromString("--no-allocation-site-pretenuring");
+  try {
+    return await work();
+  } finally {
+    setFlagsFromString("--allocation-site-pretenuring");
+  }
+};
+
 /** Returns what `environment.v8Options` records. `ownProcesses` says that the run starts a process for each node. */
 export const v8OptionsOf = (run: Tuned, ownProcesses: boolean): string =>
   run.tuning === false

@@ -1,0 +1,39 @@
+/** The case of the conformance suite that makes many short walks, as `fuzz --mode short` does. */
+import { Trace } from "../../hosts/sim/trace.ts";
+import { findingHelp, findingMeaning } from "../../report/spacetime/finding.ts";
+import { storyOf } from "../../report/spacetime/story.ts";
+import { plural } from "../../report/text.ts";
+import { replayOf } from "../fuzz/replay.ts";
+import type { Subject } from "../fuzz/run-case.ts";
+import { walkAgain } from "../fuzz/run-walk.ts";
+import { shrinkWalk } from "../fuzz/shrink-walk.ts";
+import { limitsFor } from "../fuzz/sizes.ts";
+import { shortWalksPerSeed, walkSeed } from "../fuzz/walked.ts";
+import { failureText, type ConformanceCase } from "./case.ts";
+
+/** Its work is a fixed number of walks, so that its verdict is the same on every machine. */
+export const shortWalksCase = (
+  subject: Subject,
+  seeds: number,
+  typed: Parameters<typeof replayOf>[0],
+): ConformanceCase => {
+  const name = `${plural(seeds * shortWalksPerSeed, "short walk")} from a fresh cluster`;
+  const limits = { ...limitsFor(subject.protocol, subject.options), mode: "short" } as const;
+  const run = async (): Promise<void> => {
+    for (let seed = 1; seed <= seeds; seed++) {
+      const { findings, walk: whole } = walkSeed(subject, seed, limits);
+      if (findings[0] === undefined) continue;
+      const { walk, finding } = shrinkWalk(subject, whole!, findings[0]);
+      const trace = new Trace(subject.protocol, walk.replicas);
+      walkAgain(subject, walk, trace);
+      const lines = [
+        `seed ${seed}: ${findingMeaning(finding.kind)}`,
+        finding.detail,
+        ...storyOf(trace.runOf(walk.clients), walk),
+        findingHelp(finding.kind) ?? [],
+      ];
+      throw new Error(failureText(name, lines.flat(), replayOf(typed, { seed, limits: { mode: "short" } })));
+    }
+  };
+  return { name, run };
+};

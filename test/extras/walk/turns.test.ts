@@ -1,0 +1,112 @@
+/** Tests the short walks. mutants/synod.ts has the mistakes that they must find. */
+import { describe, expect, test } from "vitest";
+import { walkAgain } from "../../../src/extras/fuzz/run-walk.ts";
+import { shrinkWalk } from "../../../src/extras/fuzz/shrink-walk.ts";
+import { limitsFor } from "../../../src/extras/fuzz/sizes.ts";
+import { limitsOf } from "../../../src/extras/fuzz/task.ts";
+import { walkOnce, walkSeed } from "../../../src/extras/fuzz/walked.ts";
+import { Trace } from "../../../src/hosts/sim/trace.ts";
+import { storyOf } from "../../../src/report/spacetime/story.ts";
+import { loadSubject } from "../../mutants/hunter.ts";
+import { simulation } from "../../support/kinds.ts";
+import { raftAndEPaxos, sampled } from "../../support/wide.ts";
+
+const short = { mode: "short" } as const;
+const synod = await loadSubject({ protocol: "./docs/examples/synod.ts" });
+const changed = (subject, changes) => ({ ...subject, protocol: { ...subject.protocol, ...changes } });
+
+const walksOf = (subject, count: number, limits = {}) =>
+  Array.from({ length: count }, (_, nth) =>
+    walkOnce(subject, 1, nth, { ...limitsFor(subject.protocol, subject.options), ...short, ...limits }),
+  );
+
+const traceOf = (subject, walk) => {
+  const trace = new Trace(subject.protocol, walk.replicas);
+  walkAgain(subject, walk, trace);
+  return trace.runOf(walk.clients);
+};
+
+test("a campaign begins each seed with short walks, and the other modes have none", () => {
+  expect(limitsOf({}, 1).map(({ mode }) => mode)).toEqual(["short", "time", "steps"]);
+  expect(limitsOf({ mode: "steps" }, 1)).toEqual([{ mode: "steps" }]);
+});
+
+test("messages are duplicated, overtaken and lost only where the protocol's model allows it", simulation, () => {
+  const faultsWith = (excludes) => {
+    const steps = walksOf(changed(synod, { excludes }), 60).flatMap(({ walk }) => walk.steps);
+    return {
+      duplicated: steps.some(({ again }) => again),
+      overtaken: steps.some(({ place }) => place > 0),
+      dropped: steps.some(({ type }) => type === "loss"),
+    };
+  };
+  // A message that may be overtaken need not be dropped, because it can wait until the walk ends.
+  expect(faultsWith([])).toEqual({ duplicated: true, overtaken: true, dropped: false });
+  expect(faultsWith(["reorder"])).toEqual({ duplicated: true, overtaken: false, dropped: true });
+  expect(faultsWith(["reorder", "loss", "duplicate"])).toEqual({ duplicated: false, overtaken: false, dropped: false });
+});
+
+test("they meet a protocol's other abilities, and no ability that it lacks", simulation, async () => {
+  const featuresOf = (subject) => {
+    const walks = walksOf(subject, 200).map(({ walk }) => walk);
+    const has = (type) => walks.some(({ steps }) => steps.some((step) => step.type === type));
+    const reads = walks.some(({ readBy }) => readBy !== "log");
+    return [has("change"), has("transfer"), reads];
+  };
+  expect(featuresOf(await loadSubject({ protocol: "raft" }))).toEqual([true, true, true]);
+  expect(featuresOf(synod)).toEqual([false, false, false]);
+});
+
+test("they run with partitions and transactions, and with traitors", simulation, async () => {
+  const raft = await loadSubject({ protocol: "raft" });
+  const outcome = walkSeed(raft, 1, { ...short, partitions: 2, transactions: "all" });
+  expect(outcome).toMatchObject({ findings: [], shortWalks: 10, walk: { partitioning: {}, transactions: {} } });
+  const walks = walksOf(await loadSubject({ protocol: "pbft" }), 30);
+  expect(walks.some(({ walk }) => walk.steps.some(({ type }) => type === "betray"))).toBe(true);
+});
+
+test(
+  "a reply from votes alone is not taken for a wrong one, although no replica has executed it yet",
+  simulation,
+  async () => {
+    const walks = walksOf(await loadSubject({ protocol: "swiftpaxos" }), 60, { service: true });
+    expect(walks.flatMap(({ findings }) => findings)).toEqual([]);
+  },
+);
+
+sampled(test, ["raft", "multipaxos", "omnipaxos"], raftAndEPaxos)(
+  "in %s, two replicas lead in at least a third of the walks",
+  simulation,
+  async (protocol) => {
+    const subject = await loadSubject({ protocol });
+    const leadersOf = ({ walk }) =>
+      new Set(traceOf(subject, walk).events.flatMap(({ note, lane }) => (note === "leader" ? lane : [])));
+    expect(walksOf(subject, 90).filter((each) => leadersOf(each).size > 1).length).toBeGreaterThanOrEqual(30);
+  },
+);
+
+describe("a protocol that does not store its promises", simulation, () => {
+  const forgetful = changed(synod, {
+    create(env, effects, options) {
+      const replica = synod.protocol.create(env, effects, options);
+      const restore = (journal) => replica.restore([...journal].filter(({ type }) => type !== "promised"));
+      return { ...replica, restore };
+    },
+  });
+
+  test.each([1, 101, 201])("has a counterexample of few steps with two decisions, from seed %i on", (first) => {
+    const { walk, findings } = Array(100)
+      .keys()
+      .map((at) => walkSeed(forgetful, first + at, short))
+      .find(({ findings }) => findings.length > 0);
+    const shrunk = shrinkWalk(forgetful, walk, findings[0]);
+    const story = storyOf(traceOf(forgetful, shrunk.walk), shrunk.walk);
+    const steps = story.join("\n").split(/^(?= ?\d+\. )/m);
+    expect(steps.length).toBeLessThanOrEqual(25);
+    expect(steps.some((step) => step.includes("restarts"))).toBe(true);
+    const numbers = /^Steps (\d+) and (\d+) /.exec(story.at(-2)).slice(1);
+    const [one, other] = numbers.map((number) => /decides (\S+) at position (\d+)/.exec(steps[number - 1]));
+    expect(one[2]).toBe(other[2]);
+    expect(one[1]).not.toBe(other[1]);
+  });
+});
