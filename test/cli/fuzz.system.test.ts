@@ -71,7 +71,9 @@ describe("paxbench fuzz", () => {
 
   it("prints the verdict first, and the kinds of faults only with --verbose", async () => {
     const words = "fuzz -p raft --seeds 1 --mode time --commands 5";
-    expect((await paxbench(words)).stdout).toMatch(/^✓ no violation found\nraft: 1 seed with .* --verbose\n$/);
+    expect((await paxbench(words)).stdout).toMatch(
+      /^✓ no violation found\nraft: 1 seed with .* --verbose\nA pass is no proof.*\n$/,
+    );
     expect((await paxbench(`${words} --verbose`)).stdout).toMatch(/^injected faults: \d+ /m);
   });
 
@@ -86,7 +88,9 @@ describe("paxbench fuzz", () => {
   it("tells what it found, though the diagram cannot be written", async () => {
     const { code, stdout, stderr } = await paxbench("fuzz -p ./hearsay.mjs --seeds 1 --diagram hearsay.mjs/x.html");
     expect(code).toBe(1);
-    expect(stdout).toMatch(/^✗ seed \d+: .*\n.*\n  A request is named .*\n  replay: paxbench fuzz /);
+    expect(stdout).toMatch(
+      /^✗ seed \d+: .*\n.*\n[^]*  Steps \d+ and \d+ [^]*\n  A request is named .*\n  replay: paxbench fuzz /,
+    );
     expectMessage(stderr, "--diagram hearsay.mjs/x.html");
   });
 

@@ -312,7 +312,7 @@ export const historyFindings = (
   trace: Trace | undefined,
   { readBy, transactions, seed, short }: Conditions & Pick<WalkCase, "seed" | "short">,
 ): { findings: Finding[]; undecided: number } => {
-  const ofService = history instanceof ServiceHistory ? history.findings() : [];
+  const ofService = history instanceof ServiceHistory ? history.findings(short !== true) : [];
   if (ofService.length > 0 || history.invoked === 0) return { findings: ofService, undecided: 0 };
   const machine = machineIn(workload);
   const isLocal = readBy === "local";

@@ -71,10 +71,8 @@ export const runWalk = (
     if (walk.violation !== undefined) break;
     if (walk.do(step)) steps.push(step);
   }
-  // The checkers of the service compare replies with what the replicas have executed in the end.
-  const settles = given.short !== true || serviceHistory !== null;
   const { findings, undecided } =
-    walk.violation === undefined && (!settles || settle(walk)) && walk.violation === undefined
+    walk.violation === undefined && (given.short === true || settle(walk)) && walk.violation === undefined
       ? historyFindings(subject, history, trace, given)
       : { findings: [findingOf(walk)], undecided: 0 };
   countAbsentReads(history, coverage);

@@ -149,7 +149,7 @@ export const walkCase = fields({
   clients: whole.min(1).max(maxClients),
   /** This is true if steps may make replicas traitors. */
   mayBetray: z.boolean().optional(),
-  /** This is true for a walk of the mode `short`. Unless it has the service, it ends with its last step. */
+  /** This is true for a walk of the mode `short`. It ends with its last step, so it does not check liveness. */
   short: z.boolean().optional(),
   /** If this is true, a record is durable as soon as it is written, so the walk has no `sync` steps. */
   syncsAtOnce: z.boolean().optional(),

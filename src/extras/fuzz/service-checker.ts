@@ -128,9 +128,12 @@ export class ServiceHistory extends RecordedHistory {
     if (!this.#open.delete(client)) super.failed(client, now);
   }
 
-  /** Returns the first violation, if any. The replay needs all answers, because an open call may have taken effect. */
-  findings(): Finding[] {
-    this.etcd.checkEarlyReplies();
+  /**
+   * Returns the first violation, if any. The replay needs all answers, because an open call may have taken effect. Without
+   * `isSettled`, the replicas may not yet have executed the calls whose results clients have learned from votes.
+   */
+  findings(isSettled = true): Finding[] {
+    if (isSettled) this.etcd.checkEarlyReplies();
     if (this.etcd.violation !== undefined) this.#report("linearizable", `etcd: ${this.etcd.violation}`);
     if (this.#open.size === 0) this.#replay();
     return this.#findings.slice(0, 1);

@@ -73,7 +73,7 @@ const failureOfCampaign = async (source: string) => {
 const failureInThisThread = async (source: string) => {
   const subject = subjectOf(source);
   const [{ failure }] = await runSeeds({ subject, seeds: [5], limits, shrink: true });
-  const { findings } = await trace({ subject, seed: 5, limits: failure.limits });
+  const { findings } = await trace({ subject, seed: 5, limits: failure.limits, kept: { walk: failure.walk } });
   expect(findings).toContainEqual(failure.finding);
   return failure;
 };
@@ -84,7 +84,7 @@ describe("fuzz finds a protocol that", () => {
       "throws",
       { onMessage: "throw new TypeError('out of order');" },
       "invariants",
-      /^replica \d at \d+ µs: TypeError: out of order \(\S+:\d+\)$/,
+      /^replica \d: TypeError: out of order \(\S+:\d+\)$/,
     ],
     ["never answers", {}, "liveness", / 30 s /],
     ["answers at once, without replication", { onRequest: "effects.execute(given);" }, "ledger", /executed/],
@@ -99,7 +99,7 @@ describe("fuzz finds a protocol that", () => {
       "sets a timer of no number",
       { start: "effects.setTimer('tick', NaN);" },
       "invariants",
-      /^replica 0 at 0 µs: RangeError: setTimer\("tick", NaN\)/,
+      /^replica 0: RangeError: setTimer\("tick", NaN\)/,
     ],
     ["sets a timer it has not declared", { start: "effects.setTimer('tock', 1);" }, "invariants", /TypeError.*"tock"/],
     [
@@ -118,7 +118,7 @@ describe("fuzz finds a protocol that", () => {
       "sends to no replica",
       { onRequest: "effects.send(3, { type: 'tell', command: given });" },
       "invariants",
-      /RangeError.*replica 3.* 0 to 1 /,
+      /RangeError.*replica 3.* 0 to 2 /,
     ],
     [
       "does things later",
