@@ -23,11 +23,6 @@ export function adviceOn(recommended: readonly Recommendation[], wording: Wordin
   const paragraphs = recommended.map((one) =>
     [
       sentenceFor(one, best.group, wording),
-      ...(one.passesOverFaster
-        ? [
-            "Some choices are slightly faster, but their lead is too close to call, and they do no better after a failure.",
-          ]
-        : []),
       ...doubts(one.group),
       ...loss(one.group, wording),
       ...(one === best ? chance(wording) : []),
@@ -139,7 +134,7 @@ const figuresIn = (thresholds: readonly ThresholdVerdict[]): string =>
 function nearest(group: Group, { namesPlacement }: Wording): string {
   const which = `${describe(group, namesPlacement)}: ${figuresIn(group.row.thresholds!)}${tolerating(group)}`;
   return group.row.target === "open"
-    ? `No row clearly meets the target. The nearest is ${which}. Given the sampling error, that is too close to call, so try a longer --duration.`
+    ? `No row clearly meets the target. It may be met by ${which}. Given the sampling error, that is too close to call, so try a longer --duration.`
     : `No row meets the target. The nearest is ${which}.`;
 }
 

@@ -17,6 +17,7 @@ export interface Candidate {
   /** The closed forms without conflicts. */
   readonly atBest: { readonly now: Estimate; readonly afterLoss: Estimate };
   readonly plan: Plan;
+  readonly usesOrder: boolean;
 }
 
 /** Without a `choice`, the replicas stay where the plans have them. May throw a `UsageError`. */
@@ -73,6 +74,25 @@ export const withEachLeader = (plan: Plan): Plan[] =>
     .slice(0, plan.replicas)
     .map((leader, initialLeader) => ({ ...plan, typed: { ...plan.typed, leader }, initialLeader }));
 
+/**
+ * Returns true if the closed form changes when the same replicas get other numbers, as that of a chain does. The replicas are put on
+ * a line at unequal distances, with the client and the leader at its start, because a real topology may hide the change.
+ */
+function usesOrder({ protocol, use }: Entrant, replicas: number): boolean {
+  const [first, second] = [0, 1].map((start) => {
+    const places = Array.from({ length: replicas }, (_, id) => 2 ** ((id + replicas - start) % replicas) - 1);
+    const oneWay = (from: number, to: number): number => Math.abs(places[from]! - places[to]!);
+    const quorumTrip = (from: number, size: number): number =>
+      2 * places.map((_, to) => oneWay(from, to)).sort((a, b) => a - b)[size - 1]!;
+    const detour = (asked: number, answers: number): number => places[asked]! + places[answers]!;
+    const self = places.indexOf(0);
+    return JSON.stringify(
+      protocol.closedForm!({ replicas, self, leader: self, oneWay, quorumTrip, detour }, use.options),
+    );
+  });
+  return first !== second;
+}
+
 function candidateOf(given: Plan, entrant: Entrant): Candidate {
   const { use, protocol } = entrant;
   const { readBy, sites, initialLeader, typed, workload } = given;
@@ -91,5 +111,11 @@ function candidateOf(given: Plan, entrant: Entrant): Candidate {
   const [estimates, kind, mix] = [new Estimates(plan), readBy as RankedKind, workload.options as Mix];
   const calm = [entrant, initialLeader, kind, { ...mix, conflict: 0 }] as const;
   const atBest = { now: estimates.withAllUp(...calm), afterLoss: estimates.afterLoss(...calm) };
-  return { choice, plan, afterLoss: estimates.afterLoss(entrant, initialLeader, kind, mix), atBest };
+  return {
+    choice,
+    plan,
+    afterLoss: estimates.afterLoss(entrant, initialLeader, kind, mix),
+    atBest,
+    usesOrder: usesOrder(entrant, plan.replicas),
+  };
 }

@@ -20,8 +20,10 @@ function untried(plans: readonly Plan[], { rows, isComplete }: Ranking): string[
   const asked = plans.flatMap(({ protocols }) => protocols);
   const omitted = protocolSets.get("every")!.filter((name) => !asked.some((use) => (use.aliasOf ?? use.name) === name));
   const unfit = distinct(asked.map(({ name }) => name)).filter((name) => !rows.some((row) => row.protocol === name));
+  // Users who name their protocols know what they left out, but the default, "all", sounds complete.
+  const isDefault = plans[0]!.typed.protocol.join() === "all";
   return [
-    ...(omitted.length > 0 ? [`Not tried: ${list(omitted)}. Use -p every for a full comparison.`] : []),
+    ...(isDefault && omitted.length > 0 ? [`Not tried: ${list(omitted)}. Use -p every for a full comparison.`] : []),
     ...(unfit.length > 0 && isComplete
       ? [`Not tried, because --read-by names no kind of read that they support: ${list(unfit)}.`]
       : []),

@@ -1,4 +1,4 @@
-/** The constants of `rank`. The margin within which two choices are too close to tell is `notable` in `lead.ts`. */
+/** The constants of `rank`. The margin within which two choices do about as well is `notable` in `lead.ts`. */
 import { notable } from "../../../bench/result/lead.ts";
 import { negligible } from "../../../bench/result/metric.ts";
 

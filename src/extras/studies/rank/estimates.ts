@@ -44,16 +44,16 @@ export class Estimates {
 
   /** Returns the highest of each figure after the loss of any region, and with any successor of the leader. */
   afterLoss(entrant: Entrant, leader: number, readBy: RankedKind, mix: Mix): Estimate {
-    const all = [...this.afterEachLoss(entrant, leader, readBy, mix)];
+    const all = [...this.#afterEachLoss(entrant, leader, readBy, mix)];
     const highest = (name: keyof Estimate): number => Math.max(...all.map((one) => one[name]));
     return all.length === 0 ? stopped : { mean: highest("mean"), slowest: highest("slowest"), p99: highest("p99") };
   }
 
-  /** Yields nothing if a loss stops the cluster. The leader's region comes first, because its loss is usually the worst. */
-  *afterEachLoss(entrant: Entrant, leader: number, readBy: RankedKind, mix: Mix): Generator<Estimate> {
+  /** Yields nothing if a loss stops the cluster. */
+  *#afterEachLoss(entrant: Entrant, leader: number, readBy: RankedKind, mix: Mix): Generator<Estimate> {
     const placement = this.#regions;
     if (!toleratesRegionLoss({ placement, toleratedFailures: entrant.use.toleratedFailures ?? null })) return;
-    for (const lost of new Set([placement[leader]!, ...placement])) {
+    for (const lost of new Set(placement)) {
       const leaders =
         placement[leader] === lost ? placement.keys().filter((each) => placement[each] !== lost) : [leader];
       for (const each of leaders) {

@@ -48,9 +48,19 @@ export class Findings {
     const row = this.rowOf(candidate);
     if (row.target === "open" && this.#simulations.mayRunLonger(candidate)) return { ...row.prospect, target: "met" };
     if (row.wasSimulated) return row.prospect;
-    const { score, afterLoss, mean, ...rest } = this.#prospectOf(row, candidate.atBest.now, candidate.atBest.afterLoss);
+    const { score, afterLoss, mean, miss, ...rest } = this.#prospectOf(
+      row,
+      candidate.atBest.now,
+      candidate.atBest.afterLoss,
+    );
     const { overhead } = constants;
-    return { ...rest, score: overhead * score, afterLoss: overhead * afterLoss, mean: overhead * mean };
+    return {
+      ...rest,
+      score: overhead * score,
+      afterLoss: overhead * afterLoss,
+      mean: overhead * mean,
+      miss: overhead * (1 + miss) - 1,
+    };
   }
 
   /** The estimates stand in for what the row has not simulated. */

@@ -22,6 +22,9 @@ export interface Prospect {
   readonly mean: number;
 }
 
+/** Rounds a figure to the three digits that a table shows, so that figures tie if they look equal. */
+export const asShown = (ms: number): number => Number(ms.toPrecision(3));
+
 export const areLevel = (a: number, b: number): boolean => a === b || Math.min(a, b) > (1 - notable) * Math.max(a, b);
 
 /** Returns true if `one` is not clearly worse than `other`, with all regions up or after the loss of one. */
@@ -31,13 +34,16 @@ export const isAsGood = (one: Prospect, other: Prospect): boolean =>
     (name) => verdicts.indexOf(one[name]) <= verdicts.indexOf(other[name]),
   );
 
-/** Each step keeps the choices with the lowest cost, and those that are level with them if it says so. */
+/**
+ * Each step keeps the choices with the lowest cost, and those that are level with them if it says so. The advice names the lowest
+ * miss or score as its reason, so those have no margin, and the steps after the score only break ties.
+ */
 const steps: readonly (readonly [cost: (one: Prospect) => number, hasMargin: boolean])[] = [
   [({ target }) => verdicts.indexOf(target), false],
-  [({ target, miss }) => (target === "missed" ? 1 + miss : 1), true],
+  [({ target, miss }) => (target === "missed" ? miss : 0), false],
   // Without a target, the fastest choice is advised even if it does not survive a loss.
   [({ target, targetAfterLoss }) => (target === "missed" ? 0 : verdicts.indexOf(targetAfterLoss)), false],
-  [({ score }) => score, true],
+  [({ score }) => asShown(score), false],
   [({ afterLoss }) => afterLoss, true],
   [({ failures }) => -failures, false],
   [({ score, afterLoss }) => (Number.isFinite(afterLoss) ? score + afterLoss : score), false],
@@ -53,3 +59,12 @@ export function preferred<T>(choices: readonly T[], prospectOf: (choice: T) => P
   }
   return left[0]?.choice;
 }
+
+/** Returns the preferred one of the choices with the lowest score, whatever becomes of the target. */
+export const fastest = <T>(choices: readonly T[], prospectOf: (choice: T) => Prospect): T | undefined => {
+  const lowest = Math.min(...choices.map((choice) => asShown(prospectOf(choice).score)));
+  return preferred(
+    choices.filter((choice) => asShown(prospectOf(choice).score) === lowest),
+    prospectOf,
+  );
+};

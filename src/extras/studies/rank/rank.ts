@@ -8,7 +8,7 @@ import { type Candidate, candidatesOf } from "./candidates.ts";
 import { constants } from "./constants.ts";
 import { Findings } from "./findings.ts";
 import { groupsOf } from "./groups.ts";
-import { preferred } from "./preference.ts";
+import { fastest, preferred } from "./preference.ts";
 import { recommend } from "./recommend.ts";
 import { worstLosses } from "./region-loss.ts";
 import { fastestFirst, type RankedKind, type RankedRow, type Statistic } from "./row.ts";
@@ -22,6 +22,8 @@ export interface Ranking {
   readonly by: Statistic;
   /** The number of placements that were searched, or null if the user has placed the replicas. */
   readonly placements: number | null;
+  /** The protocols whose latency depends on the order of the replicas. */
+  readonly ordered: readonly string[];
   /** These include the runs without a region, which have a scenario. */
   readonly results: readonly RunResult[];
   /** The regions among which replicas were placed. This is absent if the topology is made up. */
@@ -69,6 +71,7 @@ export async function rank(
     rows,
     by,
     placements,
+    ordered: distinct(candidates.filter(({ usesOrder }) => usesOrder).map((one) => one.choice.protocol)),
     results: [...simulations.results.values()],
     choice,
     isComplete: simulations.isComplete,
@@ -90,8 +93,7 @@ async function settle(
   while (simulations.isComplete) {
     const hopes = new Map(candidates.map((one) => [one, findings.hopeFor(one)]));
     const bestIn = (some: readonly Candidate[]) => preferred(some, (one) => hopes.get(one)!) ?? [];
-    const fastestIn = (some: readonly Candidate[]) =>
-      some.toSorted((a, b) => hopes.get(a)!.score - hopes.get(b)!.score).slice(0, 1);
+    const fastestIn = (some: readonly Candidate[]) => fastest(some, (one) => hopes.get(one)!) ?? [];
     const first = bestIn(candidates);
     // The others may become the alternative, or stand for their protocol in the table.
     const promising = distinct(

@@ -1,6 +1,6 @@
 /** Decides which lines of a ranking are recommended, and why. `advice.ts` puts that into words. */
 import { isClearlyBelow, type Group } from "./groups.ts";
-import { areLevel, isAsGood, preferred } from "./preference.ts";
+import { asShown, fastest, isAsGood, preferred } from "./preference.ts";
 import { hasNoReply, toleratesRegionLoss } from "./row.ts";
 
 /** The figures that a low score can hide, in the order in which they are looked at. */
@@ -22,8 +22,6 @@ type SecondReason =
 export interface Recommendation {
   readonly group: Group;
   readonly reason: FirstReason | SecondReason;
-  /** This is true if lines above it were passed over, because their lead is too small to count. */
-  readonly passesOverFaster?: boolean;
 }
 
 export const bestOf = (groups: readonly Group[]): Group | undefined => preferred(groups, ({ row }) => row.prospect);
@@ -41,12 +39,10 @@ export function recommend(lines: readonly Group[]): Recommendation[] {
   if (best.row.prospect.target !== "met") return [{ group: best, reason: "nearestToTarget" }];
   const isOther = (group: Group): boolean => group !== best && group.row.prospect.target === "met";
   const others = comparable.filter(isOther);
-  const amongOthers = (group: Group, reason: Recommendation["reason"]): Recommendation => ({
-    group,
-    reason,
-    passesOverFaster: fasterThan(group, others).length === 0 && others.some(({ place }) => place < group.place),
-  });
-  const first = amongOthers(best, fasterThan(best, others).length > 0 ? "targetAfterLoss" : "fastest");
+  const first: Recommendation = {
+    group: best,
+    reason: fasterThan(best, others).length > 0 ? "targetAfterLoss" : "fastest",
+  };
   const linearizable = others.filter((group) => !readsLocally(group));
   if (readsLocally(best)) {
     const group = bestOf(linearizable);
@@ -54,14 +50,14 @@ export function recommend(lines: readonly Group[]): Recommendation[] {
   }
   for (const [reason, group] of alternatives(best, linearizable)) if (group) return [first, { group, reason }];
   const next = bestOf(others) ?? bestOf(answered.filter(isOther));
-  return next ? [first, amongOthers(next, "nextBest")] : [first];
+  return next ? [first, { group: next, reason: "nextBest" }] : [first];
 }
 
 /** Yields the reasons for an alternative, the most useful first, each with the best line to which it applies. */
 function* alternatives(best: Group, others: readonly Group[]): Generator<[SecondReason, Group | undefined]> {
   const { toleratedFailures, placement } = best.row;
   const bestWith = (applies: (row: Group["row"]) => boolean) => bestOf(others.filter(({ row }) => applies(row)));
-  yield ["fasterUntilLoss", bestOf(fasterThan(best, others))];
+  yield ["fasterUntilLoss", fastest(fasterThan(best, others), ({ row }) => row.prospect)];
   yield ["survivesLoss", bestWith((row) => toleratesRegionLoss(row) && !toleratesRegionLoss(best.row))];
   const smaller = others.filter(
     ({ row }) => row.placement.length < placement.length && isAsGood(row.prospect, best.row.prospect),
@@ -72,7 +68,7 @@ function* alternatives(best: Group, others: readonly Group[]): Generator<[Second
   yield ["otherSize", bestWith((row) => row.placement.length !== placement.length)];
   for (const name of tradeOffs) {
     const better = others.filter(({ figures }) => isClearlyBelow(figures[name], best.figures[name]));
-    yield [name, preferred(better, ({ row, figures }) => ({ ...row.prospect, score: figures[name]! }))];
+    yield [name, fastest(better, ({ row, figures }) => ({ ...row.prospect, score: figures[name]! }))];
   }
   yield ["otherProtocol", bestOf(others.flatMap((group) => withoutProtocols(group, best.protocols)))];
 }
@@ -90,6 +86,6 @@ function withoutProtocols(group: Group, names: readonly string[]): Group[] {
   return protocols.length === 0 ? [] : [{ ...group, protocols, rows }];
 }
 
-/** Only a row that misses the target after a loss can be clearly faster than the preferred one. */
+/** Only a row that misses the target after a loss can be faster than the preferred one. */
 const fasterThan = ({ row: { prospect } }: Group, others: readonly Group[]): Group[] =>
-  others.filter(({ row }) => row.prospect.score < prospect.score && !areLevel(row.prospect.score, prospect.score));
+  others.filter(({ row }) => asShown(row.prospect.score) < asShown(prospect.score));

@@ -1,7 +1,7 @@
 /** The rows of a ranking, and their order. */
 import type { ReadKind } from "../../../sdk/core/read-kind.ts";
 import type { ThresholdVerdict } from "../../../bench/result/result.ts";
-import type { Prospect, Verdict } from "./preference.ts";
+import { asShown, type Prospect, type Verdict } from "./preference.ts";
 
 /** A snapshot read waits for commands that other clients send, so its latency has no closed form. */
 export const rankedKinds = ["log", "index", "lease", "quorum", "local"] as const satisfies readonly ReadKind[];
@@ -75,9 +75,9 @@ export const hasNoReply = ({ simulated, wasSimulated }: Row): boolean => simulat
 export const remainingSites = (sites: readonly string[], lost: string): readonly string[] =>
   sites.length === 1 ? sites : sites.filter((site) => site !== lost);
 
-/** Returns the figure by which a row is ranked. It has the three digits that a table shows, so that equal figures tie. */
+/** Returns the figure by which a row is ranked. */
 export const scoreOf = (row: Row, by: Statistic): number =>
-  hasNoReply(row) ? Infinity : Number((row.simulated ?? row.theory)[by].toPrecision(3));
+  hasNoReply(row) ? Infinity : asShown((row.simulated ?? row.theory)[by]);
 
 export const fastestFirst =
   (by: Statistic) =>

@@ -112,9 +112,7 @@ export async function bestPlacements(
         for (const [initialLeader, now] of byLeader.slice(0, hasLeader ? undefined : 1).entries()) {
           let after: Estimate | undefined;
           const afterLoss = () => (after ??= estimates.afterLoss(entrant, initialLeader, readBy, own));
-          const eachLoss = () => estimates.afterEachLoss(entrant, initialLeader, readBy, own);
-          for (const list of best)
-            list.offer(now, afterLoss, eachLoss, () => ({ ...estimates.plan, readBy, initialLeader }));
+          for (const list of best) list.offer(now, afterLoss, () => ({ ...estimates.plan, readBy, initialLeader }));
         }
       }
     if (++done % 100 > 0) continue;

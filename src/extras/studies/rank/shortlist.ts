@@ -1,6 +1,6 @@
 /** Keeps the placements of a search that are worth a simulation, while all of them are offered one after another. */
 import { constants } from "./constants.ts";
-import { areLevel } from "./preference.ts";
+import { asShown } from "./preference.ts";
 import type { Estimate, Goal } from "./target.ts";
 
 /** A lower tier comes first, and within a tier the lower score. */
@@ -14,12 +14,13 @@ export type Order = (now: Estimate, afterLoss: () => Estimate) => Key;
  * also survives the loss of any region within them. With bounds, they also give the best of all, and the one with the most room.
  */
 export function ordersOf(goal: Goal): Order[] {
-  const plain: Order = (now) => [0, now[goal.by]];
-  const within: Order = (now) => (goal.shareOf(now) < 1 ? [0, now[goal.by]] : [3, goal.shareOf(now)]);
+  const scoreOf = (now: Estimate): number => asShown(now[goal.by]);
+  const plain: Order = (now) => [0, scoreOf(now)];
+  const within: Order = (now) => (goal.shareOf(now) < 1 ? [0, scoreOf(now)] : [3, goal.shareOf(now)]);
   const surviving: Order = (now, afterLoss) => {
     if (goal.shareOf(now) >= 1) return within(now, afterLoss);
     const after = afterLoss();
-    return [after.mean === Infinity ? 2 : goal.shareOf(after) < 1 ? 0 : 1, now[goal.by]];
+    return [after.mean === Infinity ? 2 : goal.shareOf(after) < 1 ? 0 : 1, scoreOf(now)];
   };
   const roomiest: Order = (now) => [0, goal.shareOf(now)];
   return [within, surviving, ...(goal.hasTarget ? [plain, roomiest] : [])];
@@ -33,9 +34,8 @@ interface Entry<T> {
 }
 
 const compare = (a: Key, b: Key): number => a[0] - b[0] || a[1] - b[1];
-const areClose = (a: Key, b: Key): boolean => a[0] === b[0] && areLevel(a[1], b[1]);
 
-/** It keeps the first few by its order, and each one that is level with the first and better after a loss than all before it. */
+/** It keeps the first few by its order. Of those that tie, the better after a loss come first. */
 export class Shortlist<T> {
   readonly #order: Order;
   readonly #goal: Goal;
@@ -50,32 +50,19 @@ export class Shortlist<T> {
     return this.#entries.map(({ value }) => value);
   }
 
-  offer(now: Estimate, afterLoss: () => Estimate, eachLoss: () => Generator<Estimate>, value: () => T): void {
-    const atBest = this.#order(now, () => now);
-    if (!this.#mayEnter(atBest) || this.#isOutdone(atBest, eachLoss)) return;
+  offer(now: Estimate, afterLoss: () => Estimate, value: () => T): void {
+    if (!this.#mayEnter(this.#order(now, () => now))) return;
     const key = this.#order(now, afterLoss);
     if (!this.#mayEnter(key)) return;
     const sorted = [
       ...this.#entries,
       { key, afterLoss: afterLoss()[this.#goal.by], mean: now.mean, value: value() },
     ].sort((a, b) => compare(a.key, b.key) || a.afterLoss - b.afterLoss || a.mean - b.mean);
-    let lowest = Infinity;
-    this.#entries = sorted.filter((entry, index) => {
-      const isSafer = entry.afterLoss < lowest && areClose(entry.key, sorted[0]!.key);
-      lowest = Math.min(lowest, entry.afterLoss);
-      return index < constants.kept || isSafer;
-    });
-  }
-
-  /** A candidate outside the first few is kept only if it does better after a region fails. Stopping at the first failure in which it does not saves most of the search's time. */
-  #isOutdone(key: Key, eachLoss: () => Generator<Estimate>): boolean {
-    const ahead = this.#entries.filter((entry) => compare(entry.key, key) < 0);
-    const lowest = Math.min(...ahead.map(({ afterLoss }) => afterLoss));
-    return ahead.length >= constants.kept && eachLoss().some((estimate) => estimate[this.#goal.by] >= lowest);
+    this.#entries = sorted.slice(0, constants.kept);
   }
 
   #mayEnter(key: Key): boolean {
     const last = this.#entries[constants.kept - 1];
-    return last === undefined || compare(key, last.key) <= 0 || areClose(key, this.#entries[0]!.key);
+    return last === undefined || compare(key, last.key) <= 0;
   }
 }

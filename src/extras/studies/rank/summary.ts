@@ -4,6 +4,7 @@ import type { Ranking } from "./rank.ts";
 import { bestOf, recommend } from "./recommend.ts";
 import { caveatsOn, unboundedIn } from "./caveats.ts";
 import { hasNoReply } from "./row.ts";
+import { list } from "../../../report/findings/words.ts";
 import { distinct } from "../../../report/list.ts";
 import { nonDefaultOf } from "../../../bench/run/terms.ts";
 import { distancesOf } from "../../../bench/run/result-of.ts";
@@ -28,7 +29,7 @@ export const rankSummary = (
   width = terminalWidth(),
   form: Form = "full",
 ): { text: string; advice: string[] } => {
-  const { rows, results, isComplete, by, placements } = ranking;
+  const { rows, results, isComplete, by, placements, ordered } = ranking;
   const [plan, groups] = [plans[0]!, groupsOf(rows, by)];
   const [isChosen, isBrief] = [placements !== null, form === "brief"];
   const namesPlacement = namesPlacements(ranking);
@@ -44,7 +45,9 @@ export const rankSummary = (
   const notes = [
     ...abbreviations,
     ...(namesPlacement ? placementsIn(shown).map((sites, index) => `P${index + 1}: replicas at ${sites}`) : []),
-    ...(plan.typed.sites === undefined ? [] : ["a protocol that forms a chain uses the replicas in the order shown"]),
+    ...(plan.typed.sites === undefined || ordered.length === 0
+      ? []
+      : [`the replicas are numbered in the order shown, which matters for ${list(ordered)}`]),
     ...legend(shown, ranking),
     ...targetLegend(plan, shown),
     ...(!isBrief && rows.some((row) => row.wasSimulated && plan.harness.think === 0 && row.replay!.includes("think="))

@@ -6,6 +6,7 @@ import type { RunFlags } from "../../../../src/bench/plan/flags.ts";
 import { planOf } from "../../../../src/bench/plan/plan.ts";
 import { siteChoiceOf } from "../../../../src/bench/plan/site-choice.ts";
 import { placementCount } from "../../../../src/extras/studies/rank/placements.ts";
+import { preferred } from "../../../../src/extras/studies/rank/preference.ts";
 import { rank } from "../../../../src/extras/studies/rank/rank.ts";
 import { plansOf, refuseTooMany } from "../../../../src/extras/studies/rank/search.ts";
 import { tourOrders } from "../../../../src/extras/studies/rank/tour.ts";
@@ -113,24 +114,30 @@ test.each(["mean", "p99"] as const)(
 );
 
 // A leader at A waits for B or C. Only C has a neighbour that could take over.
-const adviceWith = async (toC: number) => {
+test.each([
+  [100, "ACD"],
+  [101, "AB"],
+])("with C at %i ms, the loss of a region only breaks a tie, and the advice has %s", async (toC, sites) => {
   const rttMs = [
     [0, 100, toC, 110],
     [100, 0, 200, 200],
     [toC, 200, 0, 10],
     [110, 200, 10, 0],
   ];
-  return (await ranked({ topology: `${fileOf(rttMs)}@A`, replicas: "3" })).advice[0];
-};
+  const { advice } = await ranked({ topology: `${fileOf(rttMs)}@A`, replicas: "3" }, "mean", "none");
+  const [, placement, ms] = /raft in (\w, \w and \w),[^:]*: (\d+) ms/.exec(advice[0]!)!;
+  expect(placement!.match(/[A-D]/g)).toEqual(expect.arrayContaining(sites.split("")));
+  expect(ms).toBe("100");
+});
 
-test(
-  "a placement that is 3 % slower is advised if it is better after a loss, but none that is 6 % slower",
-  simulation,
-  async () => {
-    expect(await adviceWith(103)).toMatch(/raft in [CD], [CD] and A,.* too close to call/);
-    expect(await adviceWith(106)).toMatch(/raft in [^:]*B[^:]*: 100 ms/);
-  },
-);
+test("the nearest row to a missed target is the one that misses it least", () => {
+  const prospect = { target: "missed", targetAfterLoss: "missed", afterLoss: 300, failures: 1, mean: 100 } as const;
+  const rows = [
+    { ...prospect, miss: 0.12, score: 100 },
+    { ...prospect, miss: 0.1, score: 150 },
+  ];
+  expect(preferred(rows, (row) => row)).toBe(rows[1]);
+});
 
 const rankingOf = async (order: string[], flags: Partial<RunFlags>, wanted: "best" | "none") => {
   const { rows, advice } = await ranked({ sites: order.join(), conflict: "0.1", ...flags }, "mean", wanted);
@@ -331,12 +338,21 @@ test("the second advice is the smallest cluster that is as good, also after the 
 
 const textOf = async (flags: Partial<RunFlags>) => (await ranked(flags, "mean", "none")).text;
 
-test("the protocols that were not tried are named", async () => {
+test("the protocols that were not tried are named, unless the user chose them", async () => {
   const topology = "epaxos5-aws-2020";
   expect(await textOf({ topology, protocol: ["all"] })).toContain(
     "Not tried: pbft, swiftpaxos and tempo. Use -p every",
   );
   expect(await textOf({ topology, protocol: ["every"] })).not.toContain("Not tried");
+  expect(await textOf({ topology, protocol: ["raft"] })).not.toContain("Not tried");
+});
+
+test("the order of the replicas is mentioned only for the protocols that form a chain", async () => {
+  const flags = { sites: "us-east-1,us-west-2,eu-west-1,ap-northeast-1" };
+  const every = await ranked({ ...flags, protocol: ["every"] }, "mean", "none");
+  expect(every.ordered.toSorted()).toEqual(["chain", "craq"]);
+  expect(every.text).toContain("in the order shown");
+  expect(await textOf(flags)).not.toContain("in the order shown");
 });
 
 test("near sites are pointed out, until they have one name", async () => {

@@ -115,19 +115,20 @@ const checkTable = ({ rows }: Ranking, lines: Record<string, string>[], sites: r
 
 const goals = { "faster writes": "write", "a lower p99": "p99", "lower latency at the slowest site": "slowest" };
 
-/** The margin is 5 %, and the rounding of two cells. */
 const expectLevel = (line: Record<string, string>, first: Record<string, string>) =>
-  expect(numberIn(line["mean"])).toBeLessThanOrEqual(1.065 * numberIn(first["mean"]));
+  expect(numberIn(line["mean"])).toBe(numberIn(first["mean"]));
 
 const checkAdvice = ([first, second]: string[], lines: Record<string, string>[], sites: readonly string[]) => {
   const best = lineIn(first!, lines, sites);
-  expectLevel(best, lines[0]!);
-  expect(first!.includes("too close to call")).toBe(best["#"] !== "1");
+  // An estimate lacks the simulator's small overhead, so only rows of the same kind are compared.
+  const comparable = lines.filter((line) => !line["mean"]!.startsWith("("));
+  expectLevel(best, comparable[0]!);
+  expect(`${first} ${second}`).not.toContain("too close to call");
   expect(best["mean"]).not.toContain("(");
   expect(first).toContain("p99" in best ? "in simulation" : "estimated from the round trips");
   expect(first).toContain(`tolerating ${best["f"]} failure`);
   if (first!.includes("(reads")) expect(first).toContain(`(reads ${best["read"]} ms, writes ${best["write"]} ms)`);
-  const safer = lines.find((line) => numberIn(line["f"]) > numberIn(best["f"]));
+  const safer = comparable.find((line) => numberIn(line["f"]) > numberIn(best["f"]));
   if (lines.length === 1) return expect(second).toBe("There is no other result to compare it with.");
   const other = lineIn(second!, lines, sites);
   const [, goal, better, worse] = /^For (.+) \((\S+) ms instead of (\S+) ms\)/.exec(second!) ?? [];
@@ -140,13 +141,14 @@ const checkAdvice = ([first, second]: string[], lines: Record<string, string>[],
   if (goal !== undefined) {
     const column = goals[goal as keyof typeof goals];
     expect([better, worse]).toEqual([other[column], best[column]]);
+    expect(numberIn(better)).toBe(Math.min(...comparable.map((line) => numberIn(line[column]))));
     return expect(numberIn(better)).toBeLessThan(numberIn(worse));
   }
   const isOther = (line: Record<string, string>): boolean =>
     line["protocol"]!.split(", ").some((name) => !best["protocol"]!.split(", ").includes(name));
   expectLevel(
     other,
-    second!.startsWith("Among the other protocols") ? lines.find(isOther)! : lines.find((line) => line !== best)!,
+    second!.startsWith("Among the other protocols") ? comparable.find(isOther)! : lines.find((line) => line !== best)!,
   );
 };
 
