@@ -33,6 +33,7 @@ import {
   tableOf,
   throughputColumn,
 } from "./columns.ts";
+import { listOf } from "./main-figures.ts";
 import { medianCell, mediansLine, relativeSpeeds, singleCell, spreadCell } from "./medians.ts";
 import {
   isPooled,
@@ -83,6 +84,9 @@ export const summary = (runs: Runs, said?: Said, form: Form = "full"): string =>
     ...leaders(runs),
     ...listing("changes", runs, stepsIn(changeSteps, runs), 1),
     ...listing("catching up", runs, stepsIn(catchUpSteps, runs), 1),
+    // The list is indented and follows the tables of figures, so that a script that reads those finds them first,
+    // and takes no line of the list for a row.
+    ...(byProtocol(runs).length === 1 ? [listOf(runs, spreadCell)] : []),
     verdicts(runs),
     ...withoutFaults(runs).map(({ text }) => prose(text)),
     ...warnings(warnedIn(form, runs)),

@@ -12,6 +12,18 @@ const without = (...checks: (keyof RunResult["checks"])[]): Partial<RunResult> =
 const cells = (line: string | undefined): string[] => line!.split(/ {2,}/);
 const linesOf = (...runs: RunResult[]): string[] => summary(runs).split("\n");
 
+test("one protocol also gets the list of its main figures, in a paragraph after the table", () => {
+  const listsIn = (text: string) => text.split("\n\n").filter((part) => part.startsWith("  throughput"));
+  const text = summary([run(0)]);
+  expect(listsIn(text)).toEqual([
+    expect.stringMatching(/^ +throughput +12,345 ops\/s\n .*latency .* p50 75.0 ms .*\n +fast path +81.0 %$/),
+  ]);
+  expect(text.indexOf("  throughput")).toBeGreaterThan(text.indexOf("\nprotocol-0 "));
+  const repeats = [100, 110, 130].map((throughputOpsPerSec, repeat) => run(0, { throughputOpsPerSec, repeat }));
+  expect(listsIn(summary(repeats))).toEqual([expect.stringContaining("110 [100, 130] ops/s")]);
+  expect(listsIn(summary([run(0), run(1)]))).toEqual([]);
+});
+
 test("checks that held in all runs are one line, and what was not checked has its reason", () => {
   const live = { simulated: false, machine: { cores: 2, usedCores: 1, ownCores: 1 } };
   const lines = linesOf(

@@ -1,0 +1,61 @@
+/** Formats the main figures of one protocol as a short list, which `run` prints in a terminal and in a pipe. */
+import { fastPathRemark } from "../../bench/result/fast-path.ts";
+import { latencyOf } from "../../bench/result/metric.ts";
+import { operationMeasures, outageMeasureOf } from "../series/measures.ts";
+import { lines } from "../text.ts";
+import {
+  accidentColumn,
+  axisOf,
+  column,
+  type Column,
+  fastPathColumn,
+  limitText,
+  msColumn,
+  pooled,
+  type Runs,
+} from "./columns.ts";
+import { marginCell, medianCell } from "./medians.ts";
+import { figure } from "./table.ts";
+import { prose, terminalWidth } from "./terminal.ts";
+
+/** `cell` formats the spread of repeats, which each form explains in its header. */
+export const listOf = (runs: Runs, cell = marginCell): string => {
+  const latencies = (["mean", "p50", "p90", "p99"] as const).map(
+    (which) => `${which} ${cell(runs, latencyOf("response", which), figure, " ms")}`,
+  );
+  const limit = runs.some((run) => run.limit) && limitText(runs);
+  const isIdle = runs.every((run) => run.limit?.by === "latency");
+  const more = isIdle ? `; try ${runs[0]!.openLoop ? "a higher --rate" : "more --clients"}` : "";
+  const items = [
+    [
+      "throughput",
+      [cell(runs, (run) => run.throughputOpsPerSec, figure, " ops/s"), ...(limit ? [`(${limit}${more})`] : [])],
+    ] as const,
+    [`${pooled(runs)}latency`, latencies] as const,
+    ...optionalColumns(runs, fastPathRemark(runs), cell)
+      .filter((one) => one !== false)
+      .map(([title, textOf]) => [title, [textOf(runs, 0)]] as const),
+  ];
+  const indent = Math.max(...items.map(([title]) => title.length)) + 4;
+  const shown = items.flatMap(([title, parts]) =>
+    lines(parts, "   ", terminalWidth() - indent).map(
+      (line, at) => (at === 0 ? `  ${title}` : "").padEnd(indent) + line,
+    ),
+  );
+  return shown.map((line) => prose(line)).join("\n");
+};
+
+/** Returns the figures that only some experiments have. */
+export const optionalColumns = (runs: Runs, fastRemark = "", cell = marginCell): Column[] => {
+  const apart = operationMeasures(runs).filter(({ name }) => name.endsWith("p50"));
+  const outage = outageMeasureOf(runs);
+  const commits = runs.some(({ transactions }) => transactions);
+  return [
+    ...apart.map((measure) => msColumn(axisOf(measure, runs).replace(", ms", ""), (run) => measure.of(run))),
+    commits && column("committed txn/s", (run) => run.transactions?.commitsPerSec, figure, cell),
+    commits && column("of those, writing", (run) => run.transactions?.writeCommitsPerSec, figure, cell),
+    runs.some(({ paths }) => paths) && fastPathColumn((...given) => medianCell(...given) + fastRemark),
+    runs.some(({ faults }) => faults) && msColumn(outage.axis.replace(", ms", ""), outage.of, cell),
+    accidentColumn(runs),
+  ];
+};
