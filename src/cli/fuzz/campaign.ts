@@ -239,7 +239,7 @@ const partitionLimitsOf = async (
   return { partitions, spread, managers: wanted.managers };
 };
 
-/** Returns undefined for both modes. `flag` is a given flag that applies only to `--mode time`. */
+/** Returns undefined for "both", which stands for all modes. `flag` is a given flag that applies only to `--mode time`. */
 const modeOf = (text: string, flag: string | undefined): Mode | undefined => {
   if (text === "both") return flag === undefined ? undefined : "time";
   const mode = allModes.find((each) => each === text);

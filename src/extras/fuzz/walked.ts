@@ -39,10 +39,10 @@ interface Kind {
 }
 
 const long: Kind = { steps: anySteps, variety: { options: 1, tries: 0, largerQuorums: 1, mix: 0.3, usualReads: 0.4 } };
-// The short walks need their few commands to conflict, so they mostly keep the workload's keys.
-const short = { options: 1, tries: 0, largerQuorums: 1, mix: 0.1, usualReads: 0.6 };
-const inActs: Kind = { steps: (walk, random) => acts(walk, random, walk.excludes), variety: short };
-const relay: Kind = { steps: (walk, random) => new Relay(walk, random, walk.excludes).steps(), variety: short };
+// These walks need their few commands to conflict, so they mostly keep the workload's keys.
+const conflicting = { options: 1, tries: 0, largerQuorums: 1, mix: 0.1, usualReads: 0.6 };
+const inActs: Kind = { steps: (walk, random) => acts(walk, random, walk.excludes), variety: conflicting };
+const relay: Kind = { steps: (walk, random) => new Relay(walk, random, walk.excludes).steps(), variety: conflicting };
 const inEpisodes: Kind = {
   steps: (walk, random, { options }) =>
     new Episodes(walk, random, walk.excludes, outlastsLoss(walk.settings.protocol, options)).steps(),
@@ -50,9 +50,9 @@ const inEpisodes: Kind = {
   isLarge: true,
 };
 
-const inRaces: Kind = { steps: races, variety: short };
+const inRaces: Kind = { steps: races, variety: conflicting };
 
-const withTwins: Kind = { steps: (walk, random, _, traitors) => twins(walk, random, traitors), variety: short };
+const withTwins: Kind = { steps: (walk, random, _, traitors) => twins(walk, random, traitors), variety: conflicting };
 
 const withMoves: Kind = {
   steps: (walk, random) => moves(walk, random, walk.excludes),
@@ -70,7 +70,7 @@ export const shortWalksPerSeed = 200;
 
 const repeated = (kind: Kind, times: number): Kind[] => Array.from({ length: times }, () => kind);
 
-/** Returns the kinds of a seed's walks. They run from the last to the first, because the short ones finish sooner. */
+/** Returns the kinds of a seed's walks. They run from the last to the first, because the last ones finish sooner. */
 export const kindsOf = ({ protocol }: Subject, limits: CaseLimits): Kind[] =>
   limits.mode === "short"
     ? repeated(inTurns, shortWalksPerSeed / (hasPartitions(limits) || hasTransactions(limits) ? 20 : 1))

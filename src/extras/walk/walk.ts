@@ -72,7 +72,7 @@ export interface Flight {
   readonly to: NodeId;
   readonly group: GroupId;
   readonly frame: Slice;
-  /** The generator of the steps holds the message back until then, in a unit of its own. */
+  /** `Draw` holds the message back until that step, and `Turns` keeps its age here. */
   waitsUntil: number;
 }
 

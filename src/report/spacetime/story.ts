@@ -1,8 +1,9 @@
 /** Tells a short run that ends in a violation as a numbered list of steps, in the way that a textbook gives a counterexample. */
+import { type Fault, isTreachery } from "../../cluster/faults/scenario.ts";
 import type { TracedRun, TraceEvent } from "../../hosts/sim/trace.ts";
+import { faultInWords } from "../faults.ts";
 import { focusOf } from "./focus.ts";
 import { messageText } from "./labels.ts";
-import { stepsOf } from "./steps.ts";
 
 /** A longer run is easier to follow in its diagram. */
 const maxSteps = 50;
@@ -13,58 +14,83 @@ interface Drawn {
   readonly readBy?: string | undefined;
 }
 
+/** An input or an action of the operator, and what a replica did in response. */
+interface Step {
+  readonly input: string;
+  readonly effects: string[];
+  readonly sent: Set<string>;
+  /** A first start, or news of a link, is listed only if something follows from it. */
+  matters: boolean;
+  isConflicting: boolean;
+}
+
 /** Returns the lines of the story, or none if it would be too long. Lanes must be replicas, so partitions have no story. */
 export function storyOf(run: TracedRun, { options = {}, readBy = "log" }: Drawn): string[] {
-  const end = run.events.findIndex(({ type }) => type === "violated");
-  if (end < 0 || run.places !== undefined) return [];
-  const events = run.events.slice(0, end + 1);
-  const stepOf = stepsOf(events, run.replicas);
-  const conflicting = focusOf(run)?.conflicting ?? [];
-  const showsReplies = run.events[end]!.lane >= run.replicas;
-  const steps = new Map<number, string[]>();
-  const sent = new Map<number, Set<string>>();
-  const crashed = new Set<number>();
-  for (const [index, event] of events.entries()) {
-    if (event.lane < 0 || event.lane >= run.replicas) continue;
-    if (event.type === "crashed") crashed.add(event.lane);
-    const step = event.type === "crashed" ? index : stepOf[index]!;
-    // A restarted replica reports its old decisions again.
-    const isRepeated = events[step]!.type === "started" && !conflicting.includes(index);
-    if (step !== index && isRepeated) continue;
-    if (event.type === "sent" && event.to < run.replicas) {
-      sent.set(step, (sent.get(step) ?? new Set()).add(event.name));
-      continue;
-    }
-    const text =
-      step === index ? inputText(event, run, crashed) : effectText(event, showsReplies, conflicting.includes(index));
-    if (text === null) continue;
-    if (!steps.has(step)) steps.set(step, step === index ? [] : [subjectOf(events[step]!)]);
-    steps.get(step)!.push(text);
-  }
-  if (steps.size > maxSteps) return [];
-  const numbers = [...steps.keys()];
-  const lines = [...steps].flatMap(([step, [input, ...effects]], at) => [
-    `${String(at + 1).padStart(2)}. ${input}${sent.has(step) ? `; it sends ${[...sent.get(step)!].join(", ")}` : ""}`,
-    ...effects.map((effect) => `      It ${effect}.`),
-  ]);
-  const culprits = [...new Set(conflicting.map((index) => numbers.indexOf(stepOf[index]!) + 1))].filter(Boolean);
+  const steps = run.places === undefined ? stepsIn(run) : [];
+  if (steps.length === 0 || steps.length > maxSteps) return [];
   const settings = Object.entries(options).map(([name, value]) => `${name}=${value}`);
   if (readBy !== "log") settings.push(`${readBy} reads`);
+  const culprits = steps.flatMap(({ isConflicting }, at) => (isConflicting ? at + 1 : []));
   return [
     ...(settings.length === 0 ? [] : [`With ${settings.join(", ")}:`]),
-    ...lines,
-    ...(culprits.length > 1 ? [`Steps ${culprits.sort((a, b) => a - b).join(" and ")} contradict each other.`] : []),
+    ...steps.flatMap(({ input, sent, effects }, at) => [
+      `${String(at + 1).padStart(2)}. ${input}${sent.size > 0 ? `; it sends ${[...sent].join(", ")}` : ""}`,
+      ...effects.map((effect) => `      It ${effect}.`),
+    ]),
+    ...(culprits.length > 1 ? [`Steps ${culprits.join(" and ")} contradict each other.`] : []),
     "Other messages are lost or late. Those that a replica sends to itself are not listed.",
   ];
 }
 
-/** Returns null for the inputs that are listed only if they have an effect. */
-function inputText(event: TraceEvent, run: TracedRun, crashed: ReadonlySet<number>): string | null {
+function stepsIn(run: TracedRun): Step[] {
+  const end = run.events.findIndex(({ type }) => type === "violated");
+  const events = run.events.slice(0, end + 1);
+  const conflicting = focusOf(run)?.conflicting ?? [];
+  const delivered = new Set(events.flatMap((event) => (event.type === "delivered" ? event.message : [])));
+  const showsReplies = (events.at(-1)?.lane ?? 0) >= run.replicas;
+  const steps: Step[] = [];
+  const crashed = new Set<number>();
+  let isStart = false;
+  for (const [index, event] of events.entries()) {
+    if (event.lane >= run.replicas) continue;
+    if (event.type === "crashed") crashed.add(event.lane);
+    const input = inputText(event, events[index + 1], run, crashed);
+    if (input !== null) {
+      isStart = event.type === "started";
+      const matters = isStart ? crashed.has(event.lane) : event.type !== "link";
+      steps.push({ input, effects: [], sent: new Set(), matters, isConflicting: false });
+      continue;
+    }
+    const step = steps.at(-1)!;
+    const isConflicting = conflicting.includes(index);
+    step.isConflicting ||= isConflicting;
+    if (event.type === "sent" && event.to < run.replicas) {
+      step.sent.add(event.name);
+      step.matters ||= delivered.has(index);
+      continue;
+    }
+    // A restarted replica reports its old decisions again.
+    const effect =
+      isStart && event.type === "decided" && !isConflicting ? null : effectText(event, showsReplies, isConflicting);
+    if (effect === null) continue;
+    step.effects.push(effect);
+    step.matters = true;
+  }
+  return steps.filter(({ matters }) => matters);
+}
+
+/** Returns null for an event that begins no step. */
+function inputText(
+  event: TraceEvent,
+  next: TraceEvent | undefined,
+  run: TracedRun,
+  crashed: ReadonlySet<number>,
+): string | null {
   const replica = `replica ${event.lane}`;
   switch (event.type) {
     case "delivered": {
       const { lane, name, content } = run.events[event.message] as Extract<TraceEvent, { type: "sent" }>;
-      if (lane >= run.replicas) return `${replica} gets request ${content}`;
+      if (lane >= run.replicas) return `${replica} gets from client ${lane - run.replicas}: request ${content}`;
       return `${replica} gets from replica ${lane}: ${messageText(name, content)}`;
     }
     case "timer":
@@ -72,20 +98,28 @@ function inputText(event: TraceEvent, run: TracedRun, crashed: ReadonlySet<numbe
     case "crashed":
       return `${replica} crashes${event.lost === 0 ? "" : ", and loses the records that were not durable"}`;
     case "started":
-      return crashed.has(event.lane) ? `${replica} restarts` : null;
+      return `${replica} ${crashed.has(event.lane) ? "restarts" : "starts"}`;
     case "synced":
       return `${replica} syncs its journal`;
+    case "link":
+      return `${replica} learns that its link to replica ${event.peer} is ${event.up ? "up" : "down"}`;
     case "peerDown":
       return `${replica} is told that replica ${event.peer} is down`;
+    case "fault":
+      return faultText(event.fault, next);
     default:
       return null;
   }
 }
 
-const subjectOf = (input: TraceEvent): string =>
-  input.type === "link"
-    ? `replica ${input.lane} learns that its link to replica ${input.peer} is ${input.up ? "up" : "down"}`
-    : `replica ${input.lane} starts`;
+/** A trace does not say which replica the operator has asked, but the `next` event is that replica's if it has reacted. */
+function faultText(fault: Fault, next: TraceEvent | undefined): string | null {
+  const words = faultInWords(fault, (replica) => `replica ${replica}`);
+  if (isTreachery(fault)) return `a traitor acts from now on: ${words}`;
+  if (fault.type !== "transfer" && fault.type !== "members") return null;
+  const hasReacted = next !== undefined && ["sent", "persisted", "violated"].includes(next.type);
+  return `${hasReacted ? `replica ${next.lane}` : "a replica"} gets from the operator: ${words}`;
+}
 
 function effectText(event: TraceEvent, showsReplies: boolean, isConflicting: boolean): string | null {
   switch (event.type) {

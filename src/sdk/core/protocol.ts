@@ -157,9 +157,10 @@ export interface Turn {
  * Sends messages to replicas. A link delivers its messages in order as long as it stays up, unless one of the
  * `faultKinds` is injected. `fuzz` injects all that are not in `Protocol.excludes`.
  *
- * A replica may send to itself. Such a message is not encoded, so do not modify it after sending it. It is never lost or
- * duplicated, and arrives in a step of its own, before any timer or other input. There are two exceptions. A message that
- * waits for the journal arrives once the records are durable, and one that `onMulticast` sends may wait until the end of the turn.
+ * A replica may send to itself. Such a message is not encoded, so do not modify it after sending it. It is never duplicated,
+ * and arrives in a step of its own, before any timer or other input. There are two exceptions. A message that waits for the
+ * journal arrives once the records are durable, and one that `onMulticast` sends may wait until the end of the turn. A crash
+ * in that time loses it.
  */
 export interface Outbox<M> {
   send(to: ReplicaId, message: M): void;
