@@ -134,6 +134,7 @@ const faults = z.looseObject({
     }),
   ),
   recoveredAfterMs: count.nullable(),
+  standstills: z.array(z.looseObject({ fromMs: count, toMs: count })).exactOptional(),
   catchUps: z.array(catchUp).exactOptional(),
   changes: z.array(change).exactOptional(),
   maintenance: z.array(maintenance).exactOptional(),

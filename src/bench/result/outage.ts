@@ -3,10 +3,10 @@ import { isFailure } from "../../cluster/faults/scenario.ts";
 import { detectionTimesOf } from "./failure-detection.ts";
 import { sum } from "./interval.ts";
 import { longestWait, withAnswersOnly } from "./metric.ts";
-import type { RunResult } from "./result.ts";
+import type { Faults, RunResult } from "./result.ts";
 
 export interface Outage {
-  /** The time from the last reply to the next, or to the end of the run. For some sites, it is their longest wait. */
+  /** The time without service, at most until the end of the run. For some sites, it is their longest wait. */
   readonly ms: number;
   /** This is true if replies resumed once the fault had ended. */
   readonly recovered: boolean;
@@ -18,6 +18,32 @@ export interface Outage {
 const [fewestMissed, shortestMs] = [20, 1000];
 
 export const outageIn = (run: RunResult): Outage | null => totalOutage(run) ?? partialOutage(run);
+
+/**
+ * Finds the times in which the cluster made no progress, but still replied. Those replies came from sessions, to retries of
+ * requests that had been executed before. `progress` is as in `Recorder`, and `liveEvents` are the faults of a live run.
+ */
+export function standstillsOf(
+  { windowMs, completed }: RunResult["timeline"],
+  progress: ReadonlySet<number>,
+  liveEvents: Faults["events"],
+): NonNullable<Faults["standstills"]> {
+  // A killed replica's record is lost, and one that begins to measure late counts its windows from then.
+  const killed = liveEvents.filter(({ fault }) => fault.type === "crash");
+  const late = liveEvents.filter(
+    ({ atMs, fault }) => fault.type === "restart" || (fault.type === "pause" && atMs < windowMs),
+  );
+  const isUnknown = (ms: number) =>
+    killed.some(({ atMs }) => ms < atMs) || late.some(({ atMs }) => ms + windowMs > atMs);
+  const working = [...completed.keys()].filter((window) => progress.has(window) || isUnknown(window * windowMs));
+  return [...working, completed.length].flatMap((to, index) => {
+    const next = (working[index - 1] ?? -1) + 1;
+    // The last replies may still have been on their way.
+    const from = completed[next] ? next + 1 : next;
+    const isStandstill = (to - from) * windowMs >= shortestMs && sum(completed.slice(from, to)) > 0;
+    return isStandstill ? { fromMs: from * windowMs, toMs: to * windowMs } : [];
+  });
+}
 
 /** Returns when each fault began, and when the next heal or restart came. */
 function spansOf({ faults }: Pick<RunResult, "faults">) {
@@ -43,12 +69,18 @@ function partialOutage(run: RunResult): Outage | null {
 
 /** Returns the longest silence that covered the second half of a fault or of the time after it, or null if there was none. */
 function totalOutage({ timeline: { windowMs, completed }, openLoop, ...run }: RunResult): Outage | null {
+  const standstillAt = (window: number) =>
+    run.faults?.standstills?.find(({ fromMs, toMs }) => fromMs <= window * windowMs && window * windowMs < toMs);
   const outages = spansOf(run).flatMap(({ atMs, endMs, isEnd }) => {
     const [from, to] = [atMs, endMs].map((ms) => Math.min(completed.length, Math.floor(ms / windowMs)));
     // A run that ends right after a heal does not show whether the cluster would have recovered.
     if (isEnd && (to! - from!) * windowMs < shortestMs) return [];
-    const stopped = completed.slice(0, to).findLastIndex((count) => count > 0) + 1;
-    const resumed = completed.findIndex((count, window) => window >= to! && count > 0);
+    // Replies during a standstill neither shorten it nor end it.
+    const lastReply = completed.slice(0, to).findLastIndex((count) => count > 0);
+    const standstill = standstillAt(lastReply);
+    const stopped = standstill ? standstill.fromMs / windowMs : lastReply + 1;
+    const earliest = Math.max(to!, (standstillAt(to!)?.toMs ?? 0) / windowMs);
+    const resumed = completed.findIndex((count, window) => window >= earliest && count > 0);
     const ms = ((resumed < 0 ? completed.length : resumed) - stopped) * windowMs;
     // A failover that outlasts a short fault is no outage.
     const silentMs = resumed < 0 ? ms : (to! - stopped) * windowMs;

@@ -180,6 +180,11 @@ export interface Faults {
   }[];
   /** The ms from the last heal to the next reply to a client, or null if there was none. */
   readonly recoveredAfterMs: number | null;
+  /**
+   * The times of a second or more in which clients got replies, although no request was decided, executed or read. Absent if
+   * there was none, for external systems and in older results.
+   */
+  readonly standstills?: readonly { readonly fromMs: number; readonly toMs: number }[];
   /** The catch-ups in the order of their starts. They are absent for external systems and in older results. */
   readonly catchUps?: readonly CatchUpResult[];
   /** The membership changes in order. They are absent for external systems and in older results. */
@@ -419,7 +424,7 @@ export interface RunResult extends Predicted, Verdicts {
   readonly copies?: { readonly configured: number; readonly fewest: number; readonly reducedMs: number };
   /** Only runs of a Byzantine protocol or with traitors have this. */
   readonly traitors?: Traitors;
-  /** Longest time without a reply to any client in the measured window, ms. */
+  /** Longest time without a reply to any client in the measured window, or the longest of `faults.standstills`, ms. */
   readonly longestStallMs: number;
   /** With a scenario: the highest response latency at a healthy site, or null if a request there got no reply. */
   readonly longestWaitMs?: number | null;

@@ -15,6 +15,7 @@ import { limitOf } from "../result/limit.ts";
 import { livenessOf } from "../result/liveness.ts";
 import { longestWait } from "../result/metric.ts";
 import { cpuOf, ioOf, machineUsageOf, nodesOf } from "../result/nodes.ts";
+import { standstillsOf } from "../result/outage.ts";
 import { generatorRemediesOf, generatorsOf } from "../plan/generators.ts";
 import { replayOf } from "../plan/replay.ts";
 import { samplingOf } from "../result/sampling.ts";
@@ -137,9 +138,14 @@ const timesOf = (plan: Plan, run: PlannedRun, outcome: Outcome) => {
   };
 };
 
-const faultsIn = ({ scenario, replicas }: Plan, outcome: Outcome, timeline: RunResult["timeline"]) => {
-  const { faults, recorder, replicasReported, witnesses } = outcome;
-  return scenario && faults && faultsOf(faults, timeline, recorder.stalls, !replicasReported, replicas, witnesses);
+const faultsIn = ({ scenario, replicas, transport }: Plan, outcome: Outcome, timeline: RunResult["timeline"]) => {
+  const { faults, recorder, replicasReported, witnesses, lost } = outcome;
+  const result =
+    scenario && faults && faultsOf(faults, timeline, recorder.stalls, !replicasReported, replicas, witnesses);
+  // Only the replicas know whether the cluster has made progress.
+  if (!result || !replicasReported || lost.length > 0) return result;
+  const standstills = standstillsOf(timeline, recorder.progress, transport === "sim" ? [] : result.events);
+  return standstills.length > 0 ? { ...result, standstills } : result;
 };
 
 /** Returns what the clients saw. */
@@ -171,7 +177,10 @@ const clientsOf = (plan: Plan, outcome: Outcome, timeline: RunResult["timeline"]
       typeof nominal === "number" && plan.typed.machine === undefined
         ? { nominal, measured: completed === 0 ? 0 : rounded(shared / completed) }
         : null,
-    longestStallMs: longestStall / 1000,
+    longestStallMs: Math.max(
+      longestStall / 1000,
+      ...(faults?.standstills ?? []).map(({ fromMs, toMs }) => toMs - fromMs),
+    ),
     ...(outcome.explanation && { explanation: outcome.explanation }),
   };
 };

@@ -261,8 +261,10 @@ export class Load implements ClientOwner, BatchHost, OpenLoopHost {
       return this.clients[index]?.reply(sequence, result, now, header, group, range);
     const accepted = learner.count(this.#nodes[group]!.indexOf(node), client, sequence, result, header, now);
     if (accepted === null) return;
-    if (group !== this.#plan.layout.manager)
+    if (group !== this.#plan.layout.manager) {
       this.#plan.recorder?.learned(this.siteOf(index), accepted.latency, accepted.path);
+      this.#plan.recorder?.progressed(now);
+    }
     this.clients[index]!.reply(sequence, accepted.result, now, accepted.header, group, range);
   }
 

@@ -88,6 +88,8 @@ export class Recorder {
   readonly timeline: number[] = [];
   /** For each of those windows, the longest time without a reply to any client that ended in it. */
   readonly stalls: Micros[] = [];
+  /** The windows of `timeline` in which a request was decided, executed or read; see `progressed`. */
+  readonly progress = new Set<number>();
   /** A load generator sets this if it is one of several. */
   silences: Silences | undefined;
   /** The same as `timeline`, for each partition. */
@@ -118,6 +120,8 @@ export class Recorder {
   #lastReply: Micros = 0;
   /** The index in `timeline` of that reply, or -1 before the first. */
   #window = -1;
+  /** Progress before this time would add no window to `progress`. */
+  #progressDue: Micros = Infinity;
   /** The latest hint of each partition, and the fewest copies that any of them keeps. */
   readonly #hints = new Map<number, RoutingHint>();
   #copies = Infinity;
@@ -133,6 +137,7 @@ export class Recorder {
     this.#opened = now;
     this.#lastReply = now;
     this.#window = -1;
+    this.#progressDue = now;
   }
 
   close(now: Micros): void {
@@ -140,6 +145,7 @@ export class Recorder {
     this.#countCopies(now);
     this.#open = false;
     this.#closed = now;
+    this.#progressDue = Infinity;
   }
 
   get isOpen(): boolean {
@@ -149,6 +155,14 @@ export class Recorder {
   /** Returns whether a request that was sent at that time and is answered now was pending during the window. */
   covers(sent: Micros): boolean {
     return this.#open || sent < this.#closed;
+  }
+
+  /** Records that the cluster works. A reply does not prove that, because a session answers a retry without any quorum. */
+  progressed(now: Micros): void {
+    if (now < this.#progressDue) return;
+    const window = Math.floor((now - this.#opened) / timelineWindow);
+    this.progress.add(window);
+    this.#progressDue = this.#opened + (window + 1) * timelineWindow;
   }
 
   /** Records the commit of `requests` requests at the replica that received them. */
@@ -318,6 +332,7 @@ export class Recorder {
     for (const kind of recordedKinds)
       for (const site of other.recorded(kind)) this.histogram(kind, site).add(other.histogram(kind, site));
     addTimeline(this.timeline, other.timeline);
+    for (const window of other.progress) this.progress.add(window);
     other.unanswered.forEach((requests, site) => this.missed(site, requests));
     other.partitionTimelines.forEach((timeline, at) => addTimeline((this.partitionTimelines[at] ??= []), timeline));
     for (const [requests, commands] of other.commandSizes) this.#addSize(requests, commands);
@@ -340,7 +355,7 @@ export class Recorder {
   #clear(): void {
     this.silences &&= noSilences();
     for (const name of Object.keys(this.counts)) this.counts[name as keyof Counts] = 0;
-    for (const map of [this.commandSizes, this.timeByCopies]) map.clear();
+    for (const each of [this.commandSizes, this.timeByCopies, this.progress]) each.clear();
     for (const list of [this.timeline, this.stalls, this.unanswered, ...this.partitionTimelines]) list?.splice(0);
     for (const latencies of Object.values(this.#latencies).flat()) latencies?.histogram.reset();
   }

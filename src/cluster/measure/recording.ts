@@ -11,8 +11,9 @@ export interface Recording {
   readonly partitionTimelines: readonly (readonly number[])[];
   readonly stalls: readonly number[];
   readonly silences?: Silences;
-  /** The nodes of earlier versions do not send this. */
+  /** The nodes of earlier versions do not send these two. */
   readonly unanswered?: readonly number[];
+  readonly progress?: readonly number[];
   readonly commandSizes: ReadonlyMap<number, number>;
   readonly timeByCopies: ReadonlyMap<number, number>;
   readonly histograms: readonly { readonly kind: RecordedKind; readonly site: number; readonly buckets: Buckets }[];
@@ -25,6 +26,7 @@ export const recordingOf = (recorder: Recorder): Recording => ({
   stalls: recorder.stalls,
   ...(recorder.silences && { silences: recorder.silences }),
   unanswered: recorder.unanswered,
+  progress: [...recorder.progress],
   commandSizes: recorder.commandSizes,
   timeByCopies: recorder.timeByCopies,
   histograms: recordedKinds.flatMap((kind) =>
@@ -43,6 +45,7 @@ export const recorderOf = ({
   stalls,
   silences,
   unanswered = [],
+  progress = [],
   commandSizes,
   timeByCopies,
   histograms,
@@ -54,6 +57,7 @@ export const recorderOf = ({
   recorder.unanswered.push(...unanswered);
   recorder.stalls.push(...stalls);
   recorder.silences = silences;
+  for (const window of progress) recorder.progress.add(window);
   for (const [requests, commands] of commandSizes) recorder.commandSizes.set(requests, commands);
   for (const [copies, time] of timeByCopies) recorder.timeByCopies.set(copies, time);
   for (const { kind, site, buckets } of histograms) addBuckets(recorder.histogram(kind, site), buckets);

@@ -2,7 +2,7 @@
 import { nodeOfAgent } from "../../cluster/client/agent.ts";
 import type { Writer } from "../../sdk/core/bytes.ts";
 import { capabilitiesOf } from "../../sdk/core/capabilities.ts";
-import type { Command, CommandId } from "../../sdk/core/command.ts";
+import { noop, type Command, type CommandId } from "../../sdk/core/command.ts";
 import {
   hasReplica,
   lowestOf,
@@ -194,11 +194,13 @@ export class SimulatedReplica extends CheckedReplica implements EngineHost {
 
   executed(latency: Micros, requests: number): void {
     this.node.recorder.executed(this.node.site, latency, requests);
+    this.node.recorder.progressed(this.#world.queue.now);
   }
 
   read(latency: Micros, requests: number, path: ReadKind): void {
     this.#turn?.work.executed(requests);
     this.node.recorder.read(this.node.site, latency, requests, path);
+    this.node.recorder.progressed(this.#world.queue.now);
   }
 
   speculated(): void {
@@ -216,6 +218,7 @@ export class SimulatedReplica extends CheckedReplica implements EngineHost {
 
   override decided(position: number, command: CommandId, attributes: Attributes | null): void {
     super.decided(position, command, attributes);
+    if (command !== noop.id) this.node.recorder.progressed(this.#world.queue.now);
     this.#world.causes?.decided(this.group.id, command);
   }
 

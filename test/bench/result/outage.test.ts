@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { planOf } from "../../../src/bench/plan/plan.ts";
-import { outageIn } from "../../../src/bench/result/outage.ts";
+import { outageIn, standstillsOf } from "../../../src/bench/result/outage.ts";
 import { run } from "../../report/fixture.ts";
 import { flagsOf } from "../../support/flags.ts";
 import { simulation } from "../../support/kinds.ts";
@@ -44,6 +44,51 @@ test.each([
   ["of a failover after a crash in the warm-up", [{ ...crash(0), inWarmup: true }, heal], [0, 3000], {}],
   ["after a transfer", [{ atMs: 1000, fault: { type: "transfer", replica: 1 } }], [1000, Infinity], {}],
 ])("a silence %s is no outage", (_, events, silence, changes) => expect(outageOf(events, silence, changes)).toBeNull());
+
+/** These ten seconds have replies until 1.5 s, to retries at 2.9 and 5.4 s, and again from `resumedMs` on. */
+const withRetries = (resumedMs) => {
+  const windows = Array.from({ length: 100 }, (_, window) => window);
+  const progress = new Set(windows.filter((window) => window < 15 || window * 100 >= resumedMs));
+  const completed = windows.map((window) => (progress.has(window) ? 10 : +[29, 54].includes(window)));
+  return { timeline: { windowMs: 100, completed }, progress };
+};
+const cut = { atMs: 1500, fault: { type: "isolate", replica: "all" } };
+
+test.each([
+  ["to the end of the run", heal, Infinity, { ms: 8500, recovered: false }],
+  ["beyond a heal", { ...heal, atMs: 5000 }, 7000, { ms: 5500, recovered: true }],
+  ["until a slow failover", heal, 4000, null],
+])("replies to retries do not shorten a standstill that lasts %s", (_, end, resumedMs, outage) => {
+  const { timeline, progress } = withRetries(resumedMs);
+  const standstills = standstillsOf(timeline, progress, []);
+  expect(standstills).toEqual([{ fromMs: 1500, toMs: Math.min(resumedMs, 10_000) }]);
+  expect(outageIn(run(0, { faults: { events: [cut, end], standstills }, timeline }))).toEqual(outage);
+});
+
+test("the same few replies are service if the cluster has worked for them", () => {
+  const { timeline, progress } = withRetries(Infinity);
+  expect(standstillsOf(timeline, progress.add(28).add(54), [])).toEqual([]);
+});
+
+test.each([
+  ["before a crash", [crash(2000)], [{ fromMs: 2000, toMs: 10_000 }]],
+  ["after a restart", [crash(1000), restart(4000)], [{ fromMs: 1500, toMs: 4000 }]],
+  ["that begins with a pause", [{ ...pause, atMs: 0 }], []],
+])("no standstill is claimed for the part of a live run %s", (_, events, standstills) => {
+  const { timeline, progress } = withRetries(Infinity);
+  expect(standstillsOf(timeline, progress, events)).toEqual(standstills);
+});
+
+test.each([
+  [{}, true],
+  [{ rate: "100" }, true],
+  [{ "read-by": "local", set: ["reads=1"] }, false],
+])("whether Raft stops for good without an electable replica, with %j: %s", simulation, async (flags, stops) => {
+  const usualFlags = { protocol: ["raft"], topology: "even-20ms", scenario: "constrained", clients: "1", warmup: "1s" };
+  const result = await simulatedResult(await planOf(flagsOf({ ...usualFlags, duration: "8s", ...flags }), "."));
+  expect(outageIn(result)).toEqual(stops ? { ms: 6500, recovered: false } : null);
+  expect(result.longestStallMs >= 6500).toBe(stops);
+});
 
 test.each([
   [{}, false],

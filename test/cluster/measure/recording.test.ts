@@ -18,6 +18,7 @@ const randomRecorder = (seed: number): Recorder => {
     recorder.committed(random.below(sites), latency(), 1);
     recorder.executed(1, latency(), 1);
     recorder.completed(random.below(2), latency(), random.below(2) === 0, i * 10);
+    recorder.progressed(i * 10);
     recorder.sent(random.below(100));
     recorder.noted("fast");
   }
@@ -29,6 +30,7 @@ const everythingIn = (recorder: Recorder): unknown => ({
   counts: recorder.counts,
   timeline: recorder.timeline,
   stalls: recorder.stalls,
+  progress: recorder.progress,
   histograms: latencyKinds.flatMap((kind) =>
     Array.from({ length: sites }, (_, site) => recorder.histogram(kind, site)).map((histogram) => ({
       summary: summarize(histogram),

@@ -3,6 +3,7 @@
  * reports what it executes to the coordinator. It translates between the group's replica ids and node numbers.
  */
 import { DecodeError, Reader, Writer } from "../../../sdk/core/bytes.ts";
+import { noop, type CommandId } from "../../../sdk/core/command.ts";
 import { hasReplica, millisecond, type Micros, type ReplicaId, type ReplicaSet } from "../../../sdk/core/ids.ts";
 import type { OperationResult } from "../../../sdk/core/operation.ts";
 import type { Note, RoutingHint } from "../../../sdk/core/protocol.ts";
@@ -307,7 +308,9 @@ export class LiveReplica implements EngineHost, Observer, SnapshotSource {
   // --- Observer ---
 
   /** Live runs do not check agreement, because a report of every decision would distort what they measure. */
-  decided(): void {}
+  decided(_position: number, command: CommandId): void {
+    if (command !== noop.id) this.#node.recorder.progressed(this.#runtime.now);
+  }
 
   committed(latency: Micros, requests: number): void {
     this.#node.recorder.committed(this.#site, latency, requests);
@@ -316,6 +319,7 @@ export class LiveReplica implements EngineHost, Observer, SnapshotSource {
   executed(latency: Micros, requests: number): void {
     const { recorder, stats } = this.#node;
     recorder.executed(this.#site, latency, requests);
+    recorder.progressed(this.#runtime.now);
     stats?.handled(latency, requests);
   }
 
@@ -323,6 +327,7 @@ export class LiveReplica implements EngineHost, Observer, SnapshotSource {
     const { recorder, stats } = this.#node;
     this.#work.executed(requests);
     recorder.read(this.#site, latency, requests, path);
+    recorder.progressed(this.#runtime.now);
     stats?.handled(latency, requests);
   }
 
