@@ -316,6 +316,7 @@ const run = z.looseObject({
       unless: z.object({ replicas: count, options: z.record(label, scalar).exactOptional() }),
     })
     .exactOptional(),
+  betterLeader: z.looseObject({ site: label, latencyMs: count, insteadOfMs: count }).exactOptional(),
   conflictRate: z.looseObject({ nominal: count, measured: count }).nullable(),
   messages: z.looseObject({ count, bytes: count, perCommand: count }).nullable(),
   explanation: explanation.exactOptional(),
@@ -430,6 +431,7 @@ const fields = z.looseObject({
       shard: label.exactOptional(),
       question: label.exactOptional(),
       versus: z.array(label).exactOptional(),
+      titles: z.record(label, label).exactOptional(),
       measure: label.exactOptional(),
       latencyBoundMs: z.number().positive().exactOptional(),
     })

@@ -65,7 +65,7 @@ describe("the question", () => {
     const result = decidedBy("response.p99", overConflicts(run(0), run(1)));
     result.sweep.question = "Whose tail is the shortest?";
     const [, sentence] = said(result);
-    expectTexts([sentence], /Protocol A.*p99.* 158\sms/);
+    expectTexts([sentence], /p99.*Protocol A.* 158\sms/);
     for (const text of outputsOf(result)) {
       expect(text).toMatch(/^(# |\n<h1>)?Whose tail is the shortest\?/);
       expectInOrder(text, sentence);
@@ -316,11 +316,11 @@ test("a plan's question gives way, with an alert, if the runs lack its measure",
   expectTexts([answer.question, ...alertsIn(answer)], /mean latency.*conflict rate/, /commitsPerSec/);
 });
 
-test("a single series gets no sentence that repeats a cell, and a title names its key in words", () => {
+test("a single series with a peak gets its range, and a title names its key in words", () => {
   const runs = [100, 400, 200].map((throughputOpsPerSec, at) =>
     run(0, { throughputOpsPerSec, varied: { phase2Quorum: at + 1 } }),
   );
   const result = decidedBy("throughput", runs);
-  expect(said(result)).toEqual([]);
+  expect(said(result)).toEqual(["The throughput of Protocol A lies between 100 ops/s and 400 ops/s."]);
   expectTexts([answerOf(result).question, sectionsOf(sourceOf(result))[0].title], /phase-2 quorum/, /phase2Quorum/);
 });

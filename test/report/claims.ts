@@ -4,6 +4,7 @@ import type { Answer, Part } from "../../src/report/findings/answer.ts";
 import type { PairOrder } from "../../src/report/findings/pair.ts";
 import type { Point as Named } from "../../src/report/findings/points.ts";
 import { leadIn, type Standing } from "../../src/report/findings/rank.ts";
+import type { Sentence } from "../../src/report/findings/sentences.ts";
 
 /** This has the runs of each series by its name. */
 interface Point {
@@ -64,8 +65,9 @@ export function checkClaims({ parts, isMap, isUnranked }: Answer, result: Result
     );
   for (const { sentences } of parts) {
     claim("two sentences", sentences.length <= 2);
-    for (const { standing, pair } of sentences) {
+    for (const { standing, pair, extremes } of sentences) {
       if (pair) checkPair(pair, sweep!.measure!, claim);
+      else if (extremes) checkExtremes(extremes, sweep!.measure!, claim);
       else checkStanding(standing!, sweep!.measure!, claim);
     }
   }
@@ -74,7 +76,7 @@ export function checkClaims({ parts, isMap, isUnranked }: Answer, result: Result
     const own = runs.filter(({ varied }) => varied!["batch"] === batches[panel]);
     const columns = [...Map.groupBy(own, ({ varied }) => varied![key])].sort(([a], [b]) => +a! - +b! || 0);
     const marks = columns.map(([, some], index) => checkColumn(part, index, some, runs, sweep!.measure!, claim));
-    checkLastWord(part, columns.at(-1)![0], marks.at(-1)!, claim);
+    checkLastWord(part, columns.at(-1)![0], marks.at(-1)!, sweep!.measure!, claim);
   }
   return { checked, wrong };
 }
@@ -102,11 +104,19 @@ function checkStanding(standing: Standing, measure: string, claim: Claim): void 
   claim("runner-up", lead.next.some(({ name }) => name === second) && Math.abs(lead.ratio / ratio - 1) < 0.01);
 }
 
+function checkExtremes(extremes: Sentence["extremes"], measure: string, claim: Claim): void {
+  const [low, high] = extremes.map(({ point, one }) => valueOf(pointOf(point), one.name, measure));
+  claim(
+    "extremes",
+    low <= high && [low, high].every((value, at) => Math.abs(extremes[at].one.spread.median / value - 1) < 1e-6),
+  );
+}
+
 function checkPair({ sides, orders }: PairOrder, measure: string, claim: Claim): void {
   const [[a], [b]] = sides;
   const names = sides.flat();
   const pairs = names.flatMap((one, index) => names.slice(0, index).map((other) => [one, other] as const));
-  for (const { point: named, order } of orders) {
+  for (const { point: named, order, ratios } of orders) {
     const point = pointOf(named);
     const isMeasured = point.runs.has(a!) && point.runs.has(b!);
     const isOpen =
@@ -121,6 +131,12 @@ function checkPair({ sides, orders }: PairOrder, measure: string, claim: Claim):
       unranked: () => isOpen,
     };
     claim(`pair ${order}`, holds[order]());
+    if (order === "unranked") continue;
+    const expected = valueOf(point, a!, measure) / valueOf(point, b!, measure);
+    claim(
+      "margin",
+      ratios.some((ratio) => Math.abs(ratio / expected - 1) < 0.01),
+    );
   }
 }
 
@@ -168,10 +184,14 @@ function checkMarks(marks: Marks, point: Point, measure: string, claim: Claim): 
 }
 
 /** The last sentence names what the last column marks. It may only be left out if that column has no winner. */
-function checkLastWord({ table, sentences }: Part, x: unknown, marks: Marks, claim: Claim): void {
+function checkLastWord({ table, sentences }: Part, x: unknown, marks: Marks, measure: string, claim: Claim): void {
   const standing = sentences.at(-1)?.standing;
   const shown = new Set(marks.values());
-  if (standing === undefined) return claim("no last point", !shown.has("*") || !shown.has("") || shown.has("~"));
+  const inPair = sentences.flatMap(({ pair }) => pair?.sides.flat() ?? []);
+  const isNamed = [...marks].some(([title, mark]) => mark === "*" && inPair.some((name) => name.includes(title)));
+  const matters = typeof x === "number" && measure !== "longestStall" && !isNamed;
+  if (standing === undefined)
+    return claim("no last point", !matters || !shown.has("*") || !shown.has("") || shown.has("~"));
   const best = table!.cells.length > 2 ? standing.best.map(({ runs }) => runs[0]!.title) : [];
   const isMarked = [...marks].every(([title, mark]) => (mark !== "") === best.includes(title));
   claim("last point", isMarked && (table!.cells[0]!.length === 2 || standing.point.x === x));
@@ -193,9 +213,9 @@ function isAhead(point: Point, a: string, b: string, measure: string, share = 0.
 /** Student's t for two series of three repeats, which have between two and four degrees of freedom. */
 const student = { surely: 4.303, possibly: 2.776 };
 
-/** Returns the distance between the mean logarithms and its standard error, or null if no run is noisy. */
+/** Returns the distance between the mean logarithms and its standard error, or null if the requests of each run suffice. */
 function noisyGap(point: Point, a: string, b: string, measure: string) {
-  if (![a, b].some((name) => point.runs.get(name)!.some(isNoisy))) return null;
+  if (measure !== "longestStall" && ![a, b].some((name) => point.runs.get(name)!.some(isNoisy))) return null;
   const [ours, theirs] = [a, b].map((name) => {
     const logs = valuesOf(point, name, measure).map(Math.log);
     const mean = logs.reduce((sum, one) => sum + one) / logs.length;
@@ -211,16 +231,20 @@ function isSurelyAhead(point: Point, a: string, b: string, measure: string): boo
 }
 
 /**
- * The medians of a tie differ by less than 5 %. Noisy repeats must also show that this is no chance: their interval
- * stays within 5 %, or excludes equality. A report must call a sure tie level, and may do so with a possible one.
+ * The medians of a tie differ by less than 5 %. Noisy repeats and stalls, whose requests give no bounds, must also show
+ * that this is no chance: their interval reaches at most 5 % to each side, or excludes equality. A report must call a
+ * sure tie level, and may do so with a possible one.
  */
 function isLevel(point: Point, a: string, b: string, measure: string, how: keyof typeof student): boolean {
   const medians = [a, b].map((name) => valueOf(point, name, measure));
   if (Math.min(...medians) <= 0.95 * Math.max(...medians)) return false;
   const gap = noisyGap(point, a, b, measure);
-  if (gap === null) return true;
+  if (gap === null) {
+    const means = [a, b].map((name) => valuesOf(point, name, measure).reduce((sum, one) => sum + one));
+    return how === "possibly" || Math.min(...means) > 0.95 * Math.max(...means);
+  }
   const [reach, margin] = [student[how] * gap.error, Math.log(how === "surely" ? 1.05 : 1 / 0.95)];
-  return gap.size + reach <= margin || gap.size > reach;
+  return reach <= margin || gap.size > reach;
 }
 
 const isSurelyBehind = (point: Point, name: string, measure: string): boolean =>

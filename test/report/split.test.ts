@@ -20,17 +20,18 @@ const notesIn = (key, changes, asked = {}) => {
   return alerts.flatMap(({ kind, text }) => (kind === "split" ? text : []));
 };
 
-test("a saturated live sweep over conflicts, and a capacity, name splitting and its flag", () => {
+test("a saturated live sweep over conflicts or clients, and a capacity, name splitting and its flag", () => {
   const notes = notesIn("conflict", {});
   expectTexts(notes, /Protocol B.*split=never/);
   expect(notesIn("clients", {}, { latencyBoundMs: 10 })).toEqual(notes);
+  expect(notesIn("clients", {})).toEqual(notes);
 });
 
 test.each([
   ["conflict", { splitsBatches: false }],
   ["conflict", { splitsBatches: undefined }],
   ["conflict", { limit: { by: "latency", detail: "" } }],
-  ["clients", {}],
+  ["clients", { conflictRate: { nominal: 0, measured: 0 } }],
 ])("a sweep over %s with %j does not", (key, changes) => {
   expect(notesIn(key, changes)).toEqual([]);
 });

@@ -42,10 +42,13 @@ describe("with one series level with the best, one undecided and one behind", ()
   test("only the first two have a star", () =>
     expect(partOf(result).table.cells.map((row) => row[1])).toEqual(["0 %", "*101", "*100", "~70", "5"]));
 
-  test("a sentence on a pair is the last one, and the table gives the remedy", () => {
+  test("no sentence names a winner beside the pair, and the table gives the remedy", () => {
     const versus = [run(0).protocol, run(3).protocol];
     const { sentences, table } = partOf({ ...result, sweep: { ...result.sweep, versus } });
-    expect(sentences.map(({ pair }) => pair?.orders.length)).toEqual([2]);
+    expect(sentences.map(({ pair, standing }) => [pair?.orders.length, standing])).toEqual([
+      [2, undefined],
+      [undefined, undefined],
+    ]);
     expect(table.notes.at(-1)).toMatch(/^~.*--repeat/);
   });
 });
@@ -56,14 +59,48 @@ test("a pair can be level at one point, and too close to call at another", () =>
   );
   const result = decidedBy("throughput", runs);
   const { sentences } = partOf({ ...result, sweep: { ...result.sweep, versus: [run(0).protocol, run(1).protocol] } });
-  expect(sentences[0].text).toBe(
-    "Protocol A is level with Protocol B at 0 % conflicts, and too close to call at 100 % conflicts.",
+  expect(sentences[0].pair.orders.map(({ order }) => order)).toEqual(["level", "close"]);
+  expect(sentences[0].text).toBe("Protocol A is level with Protocol B (within 2 %) at 0 % conflicts.");
+});
+
+test("a pair that is decided nowhere gets no sentence", () => {
+  const result = decidedBy("throughput", overConflicts([...repeats(0, 100, 101, 102), ...repeats(1, 50, 70, 140)]));
+  expect(partOf(result).sentences.filter(({ pair }) => pair)).toEqual([]);
+});
+
+test("among values without an order, the pair has the margins of all, and the last is not singled out", () => {
+  const runs = Object.entries({ near: 200, far: 400 }).flatMap(([leader, rival]) =>
+    [100, rival].map((throughputOpsPerSec, id) => run(id, { throughputOpsPerSec, varied: { leader } })),
   );
+  const [first, ...others] = partOf(decidedBy("throughput", runs)).sentences;
+  expect(first.text).toMatch(/^Protocol B is ahead of Protocol A \(2 to 4 times as much\)/);
+  expect(others.map(({ text }) => text)).toEqual(["The throughput lies between 100 ops/s and 400 ops/s."]);
+});
+
+test("scenarios keep the order of their plan", () => {
+  const runs = ["z", "a"].flatMap((scenario) =>
+    [0, 1].flatMap((conflict) => [0, 1].map((id) => run(id, { scenario, varied: { scenario, conflict } }))),
+  );
+  const vary = [
+    { key: "scenario", values: ["z", "a"] },
+    { key: "conflict", values: [0, 1] },
+  ];
+  const [{ parts }] = answersOf({ ...resultOf(...runs), sweep: { vary } });
+  expect(parts.map(({ table }) => /with (\w),/.exec(table.title)[1])).toEqual(["z", "a"]);
 });
 
 const serial = { costs: { name: "x", source: "y", micros: { inputs: 1, receive: 25 } } };
 const faults = { injected: {}, excluded: {}, events: [], recoveredAfterMs: null };
 const unequal = (more) => [true, false].map((asks) => ({ options: { asks }, nonDefault: {}, ...more(asks) }));
+const detecting = (...soonest) =>
+  soonest.map((ms) => ({
+    faults,
+    failureDetection: { replicas: { silenceMs: [ms, 3000], brokenConnection: false }, clientTimeoutMs: 2000 },
+  }));
+const led = {
+  betterLeader: { site: "B", latencyMs: 160, insteadOfMs: 218 },
+  checks: { ...run(0).checks, leaders: true },
+};
 const differ = "Protocol A has asks=true; Protocol B has asks=false";
 
 test.each([
@@ -76,7 +113,12 @@ test.each([
   ],
   ["unequal defaults under faults", unequal(() => ({ faults })), differ, true],
   ["unequal defaults of a plug-in", unequal((asks) => asks && { plugin: true }), differ, true],
-  ["an option that was set for one protocol", unequal((asks) => asks && { nonDefault: { asks } }), differ, true],
+  [
+    "an option that was set for one protocol",
+    unequal((asks) => asks && { nonDefault: { asks } }),
+    "differ: Protocol A sets asks=true.",
+    true,
+  ],
   [
     "an option that only a stopped protocol has",
     [
@@ -87,8 +129,38 @@ test.each([
       },
       { faults },
     ],
-    "Protocol A ran with asks=false",
+    "asks=false",
+    false,
+  ],
+  [
+    "unequal times to react",
+    detecting(1000, 2000),
+    "Protocol A after 1 to 3 s of silence; Protocol B after 2 to 3 s",
     true,
+  ],
+  ["equal times to react", detecting(1000, 1000), "react to a failure", false],
+  [
+    "a timeout that was set to even those times",
+    detecting(1000, 1000).map((own, id) => ({
+      ...own,
+      options: { electionTimeout: id === 0 ? 500 : 1000 },
+      nonDefault: id === 0 ? { electionTimeout: 500 } : {},
+    })),
+    "Protocol A sets electionTimeout=500",
+    true,
+  ],
+  [
+    "clients that a cut spares",
+    [{ multicast: true }, {}].map((own) => ({ ...own, faults: { ...faults, injected: { isolate: 1 } } })),
+    "cuts and losses spare their",
+    true,
+  ],
+  ["a poor default leader", [led, led], "would take 160 instead of 218 ms", true],
+  [
+    "a leader that no protocol has",
+    [0, 1].map(() => ({ ...led, checks: { ...led.checks, leaders: "unknown" } })),
+    "would take",
+    false,
   ],
   ["unequal defaults without an election", unequal(() => ({})), differ, false],
 ])("terminals, the page, figures and captions agree on stating %s", (_, changes, text, isStated) => {
@@ -108,13 +180,23 @@ test.each([
 });
 
 test.each([
-  [600, ["*541", "*566"]],
-  [null, ["541", "566"]],
-])("tails within 5 %% whose upper bound is %s have the cells %j", (high, cells) => {
+  [
+    [535, 575],
+    ["*541", "*566"],
+  ],
+  [
+    [500, 600],
+    ["*541", "~566"],
+  ],
+  [
+    [500, null],
+    ["541", "566"],
+  ],
+])("tails within 5 %% whose bounds are %j have the cells %j", (bounds, cells) => {
   const runs = [541, 566].map((p99, id) =>
     run(id, {
       latencyMs: { ...run(0).latencyMs, response: { ...run(0).latencyMs.response, p99 } },
-      sampling: { p99: [500, high] },
+      sampling: { p99: bounds },
     }),
   );
   expect(

@@ -23,9 +23,22 @@ export function leaderOf(
       `--leader ${text}: allowed: a site (${sites.join(", ")}) or a replica in 0..${sites.length - 1}, or best or worst`,
     ).about("leader");
   if (topology === null) return 0;
-  const totals = sites.map((_, leader) => totalLatency({ topology, replicas: sites.length, leader, ask }));
+  const totals = totalsOf(topology, sites.length, ask);
   return totals.indexOf(place === "best" ? Math.min(...totals) : Math.max(...totals));
 }
+
+/** A leader elsewhere is pointed out if it would save this share of the latency. */
+const worthMoving = 0.1;
+
+/** Returns the best leader and the mean latencies with both, if it is clearly better than the one of `spread`. */
+export function betterLeader({ topology, replicas, leader, ask }: Spread) {
+  const means = totalsOf(topology, replicas, ask).map((total) => total / clientSites(topology, replicas).length);
+  const [best, given] = [Math.min(...means), means[leader]!];
+  return best < (1 - worthMoving) * given ? { replica: means.indexOf(best), best, given } : null;
+}
+
+const totalsOf = (topology: Topology, replicas: number, ask: Spread["ask"]): Micros[] =>
+  Array.from({ length: replicas }, (_, leader) => totalLatency({ topology, replicas, leader, ask }));
 
 /** Adds up, over the sites with clients, the round trip to the leader and the leader's round trip to a majority. */
 function totalLatency(spread: Spread): Micros {

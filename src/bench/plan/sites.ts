@@ -14,6 +14,9 @@ import { replicaNamed } from "./replica-name.ts";
  */
 const clouds = { AWS: ["fantoch-aws-19-2020-06-05", "aws-33"], GCP: ["fantoch-gcp-20"], Azure: ["azure-2026"] };
 
+export const cloudWith = (topology: string): string | undefined =>
+  Object.entries(clouds).find(([, names]) => names.includes(topology))?.[0];
+
 const loadBuiltIn = (name: string): TopologyFile => readTopology(builtIn("topologies").get(name)!);
 
 export const cloudRegions = (count: number): string[] => loadBuiltIn(clouds.GCP[0]!).sites.slice(0, count);

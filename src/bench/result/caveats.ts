@@ -284,11 +284,11 @@ export function quorumNote(series: readonly NamedRuns[]): string[] {
     : [];
 }
 
-/** Splitting costs the most at middle conflict rates, so it shapes a curve over them if CPU time decides that. */
-export const isShapedBySplits = ({ simulated, splitsBatches, limit, varied = {} }: RunResult): boolean =>
+/** Splitting costs CPU time as soon as some requests conflict. Only some workloads measure how many do. */
+export const isShapedBySplits = ({ simulated, splitsBatches, limit, conflictRate }: RunResult): boolean =>
   !simulated &&
   splitsBatches === true &&
-  Object.hasOwn(varied, "conflict") &&
+  conflictRate?.measured !== 0 &&
   (limit?.by === "replica" || limit?.by === "generator" || limit?.by === "unknown");
 
 /** Returns one note on what it costs to split batches, and to keep them whole, if any series splits them. */

@@ -18,6 +18,9 @@ export const hadElection = (run: RunResult): boolean => {
   return run.leaders?.some(({ atMs }) => atMs > first) ?? (run.leaderChanges ?? 0) > 0;
 };
 
+export const hadFailure = (run: RunResult): boolean =>
+  !isDegraded(run) && (run.faults?.events ?? []).some(({ fault }) => isFailure(fault));
+
 /** Returns the site that won the last election, for each run in which one followed a fault. */
 export const winnersOf = (runs: Runs): string[] =>
   runs.filter(hadElection).flatMap(({ leaders }) => leaders?.at(-1)?.site ?? []);
@@ -27,11 +30,11 @@ export const winnersOf = (runs: Runs): string[] =>
  * protocol that breaks ties by replica number elects the same site with every seed, so repeats do not sample that.
  */
 const faultDoubtOf = (runs: Runs, isStall: boolean): FaultDoubt | null => {
-  const hadFailure = runs.some((run) => !isDegraded(run) && run.faults?.events.some(({ fault }) => isFailure(fault)));
-  if (!runs.some(hadElection) && !(isStall && hadFailure)) return null;
+  const hasFailed = runs.some(hadFailure);
+  if (!runs.some(hadElection) && !(isStall && hasFailed)) return null;
   if (runs.length < enoughFailures) return "tooFew";
   const [{ sites, leader, warmupMs }] = runs as [RunResult];
-  if (hadFailure && runs.every((run) => run.warmupMs === warmupMs)) return "sameMoment";
+  if (hasFailed && runs.every((run) => run.warmupMs === warmupMs)) return "sameMoment";
   const winners = winnersOf(runs);
   const isFixed = winners.length === runs.length && new Set(winners).size === 1 && winners[0] !== leader;
   const placeMatters = new Set(sites.flatMap(({ floorMs }) => floorMs ?? [])).size > 1;

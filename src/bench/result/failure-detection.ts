@@ -20,32 +20,56 @@ export const detectionNote = (series: readonly NamedRuns[]): string[] => [
   ...reactionNote(series),
 ];
 
+/** Returns one note if some series can react to the faults sooner than others, which then decides who recovers first. */
+export function unequalDetection(series: readonly NamedRuns[]): string[] {
+  // Only a crash breaks connections at once.
+  const hasCrash = series.some(({ runs }) => runs.some(({ faults }) => faults?.injected.crash));
+  const described = detectionsOf(series).filter(({ all }) =>
+    all.every(({ replicas }) => replicas && replicas !== "none"),
+  );
+  const soonest = described.map(({ all }) =>
+    Math.min(
+      ...all.map(({ replicas }) =>
+        typeof replicas !== "object" || (hasCrash && replicas!.brokenConnection) ? 0 : replicas!.silenceMs[0],
+      ),
+    ),
+  );
+  return new Set(soonest).size < 2
+    ? []
+    : [`the protocols react to a failure at different times: ${reactionsOf(described, hasCrash)}`];
+}
+
+const detectionsOf = (series: readonly NamedRuns[]) =>
+  series.flatMap(({ name, runs }) => {
+    const all = runs.flatMap((run) => (isDegraded(run) ? [] : (run.failureDetection ?? [])));
+    return all.length === 0 ? [] : [{ name, all }];
+  });
+
+const reactionsOf = (described: ReturnType<typeof detectionsOf>, withConnections = true): string =>
+  [...Map.groupBy(described, ({ all }) => reactionOf(all, withConnections))]
+    .map(([text, own]) => `${own.map(({ name }) => name).join(", ")} ${text}`)
+    .join("; ");
+
 /** Returns one note, or none if no run had faults. A sweep over timeouts gets their whole range. */
 function reactionNote(series: readonly NamedRuns[]): string[] {
-  const described = series.flatMap(({ name, runs }) => {
-    const all = runs.flatMap((run) => (isDegraded(run) ? [] : (run.failureDetection ?? [])));
-    return all.length === 0 ? [] : [{ name, all, text: reactionOf(all) }];
-  });
+  const described = detectionsOf(series);
   if (described.length === 0) return [];
-  const protocols = [...Map.groupBy(described, ({ text }) => text)].map(
-    ([text, own]) => `${own.map(({ name }) => name).join(", ")} ${text}`,
-  );
   const clients = span(described.flatMap(({ all }) => all.map(({ clientTimeoutMs }) => clientTimeoutMs)));
   const older = series.filter(({ runs }) => runs.every(lacksDetection)).map(({ name }) => name);
   const unknown = older.length === 0 ? "" : `; not recorded for ${older.join(", ")}`;
-  return [`failure detection: ${protocols.join("; ")}; clients after ${clients}${unknown}`];
+  return [`failure detection: ${reactionsOf(described)}; clients after ${clients}${unknown}`];
 }
 
 /** Results of earlier versions have faults, but no detection times. */
 const lacksDetection = ({ faults, failureDetection }: RunResult): boolean =>
   failureDetection === undefined && faults?.events.some(({ fault }) => isFailure(fault)) === true;
 
-function reactionOf(all: readonly Detection[]): string {
+function reactionOf(all: readonly Detection[], withConnections: boolean): string {
   if (all.some(({ replicas }) => replicas === null)) return "not declared";
   const known = all.flatMap(({ replicas }) => (replicas === null || replicas === "none" ? [] : [replicas]));
   if (known.length === 0) return "not needed";
   const silence = `${span(known.flatMap(({ silenceMs }) => silenceMs))} of silence`;
-  return known.some(({ brokenConnection }) => brokenConnection)
+  return withConnections && known.some(({ brokenConnection }) => brokenConnection)
     ? `on a broken connection or after ${silence}`
     : `after ${silence}`;
 }

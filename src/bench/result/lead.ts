@@ -1,7 +1,7 @@
 /** Decides which of two series of runs is ahead. Every output formats this decision, and none makes its own. */
 import { hadAccident } from "./accidents.ts";
 import { mayBeInLockstep } from "./caveats.ts";
-import { type FaultDoubt, faultDoubtBetween, hadElection } from "./elections.ts";
+import { type FaultDoubt, faultDoubtBetween, hadElection, hadFailure } from "./elections.ts";
 import { mean, median, type Ratio, unpairedRatio } from "./interval.ts";
 import { isBehind, keptUp } from "./limit.ts";
 import { isStall, type Metric, negligible, unansweredIn, withAnswersOnly } from "./metric.ts";
@@ -22,6 +22,7 @@ export type Reason =
   | "accident"
   | "singleRun"
   | "noise"
+  | "moment"
   | "lockstep"
   | "slowCores"
   | "costs"
@@ -116,16 +117,14 @@ export function leadOf(
 
   const excludesOne = interval !== null && (ratio < 1 ? interval.high < 1 : ratio > 1 && interval.low > 1);
   const isShown = paired ? excludesOne : (excludesOne && !mayBeBesideStep(low, high)) || areApart(low, high);
-  // Another seed may move a percentile without an upper bound by any amount.
-  const isFirm = difference < negligible || [a, b].every(({ reach }) => reach.high < Infinity);
   const isLevel =
     isWithin(interval, negligible) ||
-    (!paired && difference < margin && (isShown || isWithin(interval, margin) || (isFirm && !a.isNoisy && !b.isNoisy)));
+    (!paired && difference < margin && (isShown || couldShow(margin, low, high, interval) || ranAlike(a, b)));
   const flaw = isShown && !isLevel ? better.flaw : (flawBeside(low, [high]) ?? flawBeside(high, [low]));
   if (flaw !== null) return undecided(flaw);
   if (isLevel) return { kind: "level", ratio, interval };
   if (isOffered(a.measure, runs)) return undecided("offered");
-  if (!isShown) return undecided("noise");
+  if (!isShown) return undecided(isStall(a.measure) && runs.every(hadFailure) ? "moment" : "noise");
   if (difference < shownByOne && runs.some(mayBeInLockstep)) return undecided("lockstep");
   if (difference < slowCoreError && runs.some(hadSlowCores)) return undecided("slowCores");
   if (Math.max(ratio, 1 / ratio) - 1 < errorOfCosts(runs)) return undecided("costs");
@@ -134,6 +133,23 @@ export function leadOf(
 
 const isWithin = (interval: Ratio | null, margin: number): boolean =>
   interval !== null && interval.low >= 1 - margin && interval.high <= 1 + margin;
+
+/** A tie needs as much evidence as a lead: the runs must be precise enough to have shown a lead of `margin`. */
+function couldShow(margin: number, low: Sample, high: Sample, interval: Ratio | null): boolean {
+  if (interval !== null && interval.high * (1 - margin) <= interval.low * (1 + margin)) return true;
+  if (low.isNoisy || high.isNoisy || low.measure.lacksSampling || isStall(low.measure)) return false;
+  const [less, more] = [median(low.values), median(high.values)];
+  const widest = Math.max(high.reach.high - low.reach.low, low.reach.high - high.reach.low);
+  return widest - (more - less) <= margin * more;
+}
+
+/** Protocols that send the same messages meet the same requests under the same seed, so they share their sampling error. */
+function ranAlike(a: Sample, b: Sample): boolean {
+  const agree = (of: (sample: Sample) => readonly number[]): boolean =>
+    Math.abs(median(of(a)) - median(of(b))) <= (negligible / 10) * median(of(a));
+  const means = ({ runs }: Sample): number[] => runs.map(({ latencyMs }) => latencyMs.response.mean);
+  return !a.isNoisy && !b.isNoisy && agree(({ values }) => values) && agree(means);
+}
 
 /** Returns the smallest difference that a few runs can show if the machine or the seed may have moved their values. */
 function inexactMargin(samples: readonly Sample[]): number {

@@ -46,3 +46,7 @@ export const leaderTitle = (runs: readonly Led[]): string => {
 /** Steps name replicas by number, so a site whose name does not show the number gets it: "S2", but "VA (2)". */
 export const leaderName = ({ replica, site }: LeaderResult): string =>
   site === `S${replica}` ? site : `${site} (${replica})`;
+
+/** Protocols without a leader ignore --leader, unless their clients are sent there. External systems elect their own. */
+export const hasLeader = ({ checks, external, options }: RunResult): boolean =>
+  !external && (checks.leaders !== "unknown" || options["ask"] === "leader");

@@ -6,9 +6,11 @@ import { readKinds, type ReadKind } from "../../sdk/core/read-kind.ts";
 import { isFailure } from "../../cluster/faults/scenario.ts";
 import type { Counts } from "../../cluster/measure/recorder.ts";
 import { askOf, splitOf } from "../plan/per-protocol.ts";
+import { runDefaults } from "../plan/flags.ts";
 import { harnessOptions } from "../plan/harness-options.ts";
 import { limitsOf } from "../plan/hosts.ts";
-import { readByOfRun, type Plan, type PlannedRun } from "../plan/planned.ts";
+import { betterLeader } from "../plan/leader.ts";
+import { layoutOf, readByOfRun, spreadOf, type Plan, type PlannedRun } from "../plan/planned.ts";
 import { harnessName, shadowingOptions } from "../plan/precedence.ts";
 import { defaultsOf, isProtocol, type SubjectUse } from "../plan/subject.ts";
 import type { RunResult } from "../result/result.ts";
@@ -24,6 +26,7 @@ type Terms = Pick<
   | "readPaths"
   | "failureDetection"
   | "alwaysFast"
+  | "betterLeader"
 >;
 type Values = Readonly<Record<string, OptionValue>>;
 
@@ -35,11 +38,21 @@ export const termsOf = (plan: Plan, run: PlannedRun, { recorder, replicasReporte
   ...(run.protocol.commutative &&
     plan.harness.batch > 1 && { splitsBatches: splitOf(plan.harness, run.protocol) !== "never" }),
   ...(run.protocol.alwaysFast && { alwaysFast: run.protocol.alwaysFast }),
+  ...betterLeaderOf(plan, run.protocol),
   ...(replicasReported && readPathsOf(readByOfRun(plan, run), recorder.counts)),
   ...(plan.scenario?.steps.some(({ fault }) => isFailure(fault)) === true && {
     failureDetection: { replicas: run.protocol.failureDetection ?? null, clientTimeoutMs: plan.harness.requestTimeout },
   }),
 });
+
+/** By default the leader is at the first site, however poor a place that is. */
+const betterLeaderOf = (plan: Plan, protocol: SubjectUse): Pick<Terms, "betterLeader"> => {
+  const isDefault = plan.typed.leader === runDefaults.leader && plan.topology !== null && layoutOf(plan).ranges === 1;
+  const found = isDefault ? betterLeader(spreadOf(plan, protocol)) : null;
+  if (found === null) return {};
+  const [latencyMs, insteadOfMs] = [Math.round(found.best) / 1000, Math.round(found.given) / 1000];
+  return { betterLeader: { site: plan.sites[found.replica]!, latencyMs, insteadOfMs } };
+};
 
 const bareName = (setting: string): string => setting.split("=", 1)[0]!.split(".").at(-1)!.trim().toLowerCase();
 

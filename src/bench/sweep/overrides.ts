@@ -1,6 +1,6 @@
 /** Lays the command line of a sweep over its plan file. */
 import { UsageError } from "../../sdk/core/errors.ts";
-import { parseWhole, spelled } from "../../sdk/core/spelling.ts";
+import { parseList, parseWhole, spelled } from "../../sdk/core/spelling.ts";
 import { notice } from "../../sdk/text/notices.ts";
 import type { RunFlags } from "../plan/flags.ts";
 import { harnessOptions } from "../plan/harness-options.ts";
@@ -17,8 +17,8 @@ import {
 import { siteList } from "../plan/sites.ts";
 import { timerValueOf } from "../plan/timers.ts";
 import { lacksSites } from "../plan/topology.ts";
-import type { PlanFile } from "./plan-file.ts";
-import type { Axis } from "./vary.ts";
+import { definitionIn, type Asked, type PlanFile } from "./plan-file.ts";
+import type { Axis, PointFlags } from "./vary.ts";
 
 /** The command line of a sweep. */
 export interface SweepFlags {
@@ -82,6 +82,23 @@ export const movedTo = (lists: readonly string[] | undefined, file: PlanFile): P
     run: { ...run, ...(keepsLeader && { leader }), ...(keepsTopology && { topology }) },
     axes: file.axes.filter(({ key }) => key !== "replicas"),
   };
+};
+
+/** Gives a point the duration that the plan has for it. In real time, that would take far longer than the user expects. */
+export const lengthened = (point: PointFlags, { longer }: PlanFile): PointFlags => {
+  const { flags, texts } = point;
+  const found = longer.find(({ at }) => Object.entries(at).every(([key, values]) => values.includes(texts[key]!)));
+  return found && flags.transport === "sim" ? { ...point, flags: { ...flags, duration: found.duration } } : point;
+};
+
+/** Keeps the titles of those aliases that still have the protocol and the settings that the plan gives them. */
+export const withTrueTitles = ({ titles = {}, ...rest }: Asked, { run }: PlanFile, flags: RunFlags): Asked => {
+  const kept = Object.entries(titles).filter(
+    ([alias]) =>
+      flags.protocol.flatMap((list) => parseList(list)).includes(definitionIn(run.protocol, alias)!) &&
+      (run.set ?? []).every((setting) => !setting.startsWith(`${alias}.`) || flags.set.includes(setting)),
+  );
+  return kept.length === 0 ? rest : { ...rest, titles: Object.fromEntries(kept) };
 };
 
 export const keyOf = (setting: string): string => setting.split("=")[0]!.trim();

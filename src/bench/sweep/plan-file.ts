@@ -11,7 +11,10 @@ import { fields, nameField, readLocated } from "../../sdk/text/shaped.ts";
 import { withPath } from "./plan-paths.ts";
 import { problemOfKey, valuesOf, variedFlags, type Axis } from "./vary.ts";
 
-export type Asked = Pick<NonNullable<ResultFile["sweep"]>, "question" | "measure" | "versus" | "latencyBoundMs">;
+export type Asked = Pick<
+  NonNullable<ResultFile["sweep"]>,
+  "question" | "measure" | "versus" | "titles" | "latencyBoundMs"
+>;
 
 export interface PlanFile {
   readonly name: string;
@@ -20,6 +23,8 @@ export interface PlanFile {
   /** The flags of `run` that the file sets. */
   readonly run: Partial<RunFlags>;
   readonly axes: readonly Axis[];
+  /** Simulated points that have one of the values in each list of `at` get this duration. */
+  readonly longer: readonly { readonly at: Readonly<Record<string, readonly string[]>>; readonly duration: string }[];
   /** Returns the `file:line:column` of a key, or of the whole `vary` section. */
   locationOf(key: string | undefined): string;
 }
@@ -82,6 +87,10 @@ export const runFields = fields({
     .optional(),
 });
 
+/** Returns the item of a list of protocols that defines this alias. */
+export const definitionIn = (protocols: readonly string[] = [], alias: string): string | undefined =>
+  protocols.find((item) => item.startsWith(`${alias}=`));
+
 const text = z.string(said("allowed: a text")).overwrite(onOneLine);
 const measures = decidingMetrics.map(({ name }) => name);
 const aTime = said("allowed: a time above zero, such as 10ms");
@@ -100,12 +109,30 @@ const shape = fields({
     .transform((time) => (parseDuration(time) ?? 0) / millisecond)
     .refine((ms) => ms > 0, aTime)
     .optional(),
+  titles: z.record(z.string(), text.trim().min(1, { error: "allowed: a text" }), mapping).optional(),
   run: runFields.default({}),
   vary,
-}).refine((plan) => plan.latencyBound === undefined || Object.keys(plan.vary)[0] === "clients", {
-  path: ["latencyBound"],
-  error: "allowed if clients is the first key of vary",
-});
+  longer: z
+    .array(fields({ at: vary, duration: z.string(aTime).refine((time) => (parseDuration(time) ?? 0) > 0, aTime) }), {
+      error: "allowed: a list such as [{ at: { clients: [1, 2] }, duration: 60s }]",
+    })
+    .default([]),
+})
+  .refine(({ longer, vary: varied }) => longer.every(({ at }) => Object.keys(at).every((key) => key in varied)), {
+    path: ["longer"],
+    error: "allowed in at: the keys of vary",
+  })
+  .refine(
+    ({ titles = {}, run }) => Object.keys(titles).every((alias) => definitionIn(run.protocol, alias) !== undefined),
+    {
+      path: ["titles"],
+      error: "allowed: titles for the aliases in run.protocol",
+    },
+  )
+  .refine((plan) => plan.latencyBound === undefined || Object.keys(plan.vary)[0] === "clients", {
+    path: ["latencyBound"],
+    error: "allowed if clients is the first key of vary",
+  });
 
 /** Loads a built-in plan by name, or a file. May throw a `UsageError`. */
 export const loadPlan = (spec: string): PlanFile => {
@@ -115,7 +142,17 @@ export const loadPlan = (spec: string): PlanFile => {
     if (Array.isArray(value)) return value.map((each: string) => withPath(file, key, each)) as T;
     return typeof value === "string" ? (withPath(file, key, value) as T) : value;
   };
-  const { name, summary, question, measure, versus, latencyBound: latencyBoundMs, vary: varied } = content;
+  const {
+    name,
+    summary,
+    question,
+    measure,
+    versus,
+    titles,
+    latencyBound: latencyBoundMs,
+    vary: varied,
+    longer,
+  } = content;
   return {
     name,
     summary,
@@ -123,6 +160,7 @@ export const loadPlan = (spec: string): PlanFile => {
       ...(question && { question }),
       ...(measure && { measure }),
       ...(versus && { versus }),
+      ...(titles && { titles }),
       ...(latencyBoundMs && { latencyBoundMs }),
     },
     run: Object.fromEntries(
@@ -131,6 +169,7 @@ export const loadPlan = (spec: string): PlanFile => {
         .map(([key, value]) => [key, withPaths(key, value)]),
     ),
     axes: Object.entries(varied).map(([key, texts]) => ({ key, texts: withPaths(key, texts) })),
+    longer,
     locationOf: (key) =>
       locationOf(
         key === undefined

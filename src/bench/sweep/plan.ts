@@ -21,6 +21,7 @@ import { atPoint, attempt, isSameKey, textsIn, withoutImpossible } from "./impos
 import { listsIn, mayHaveLists, refusedList, wasOneValue, withVaried } from "./lists.ts";
 import {
   keyOf,
+  lengthened,
   merged,
   modulesOf,
   movedTo,
@@ -32,6 +33,7 @@ import {
   withoutTyped,
   withProtocols,
   withScaledTimers,
+  withTrueTitles,
   type SweepFlags,
   type Timers,
 } from "./overrides.ts";
@@ -154,7 +156,8 @@ const sweepWith = async (given: SweepFlags, loaded: PlanFile | null, cwd: string
       (_, index) => !given.sampled || index < 10 || index === ofPoints.length - 1,
     );
     const hasSnapshots = expanded.some(readsSnapshots);
-    const plans = await withOneShare(expanded, (point) => {
+    const plans = await withOneShare(expanded, (listed) => {
+      const point = file === null || typedKeys.includes("duration") ? listed : lengthened(listed, file);
       const scaled = { ...point, flags: withScaledTimers(point.flags, timers || {}) };
       return planOfPoint(hasSnapshots ? withoutIdle(scaled, shadowed) : scaled, file, typedKeys, cwd);
     });
@@ -163,7 +166,14 @@ const sweepWith = async (given: SweepFlags, loaded: PlanFile | null, cwd: string
     return planned;
   });
   const name = file?.name ?? all.axes.map(({ key }) => key).join("-");
-  const asked = file && withPair(askedOf(file, axes, points), file, points[0]!.plan, typedKeys.includes("protocol"));
+  const asked =
+    file &&
+    withPair(
+      withTrueTitles(askedOf(file, axes, points), file, points[0]!.plan.typed),
+      file,
+      points[0]!.plan,
+      typedKeys.includes("protocol"),
+    );
   if (asked?.latencyBoundMs !== undefined && points.some(({ plan }) => plan.openLoop !== null))
     throw new UsageError(
       `--rate: the latencyBound of plan ${name} is for a closed loop; omit --rate, or use paxbench saturate`,

@@ -3,6 +3,9 @@ question: How much throughput does PBFT cost, also with tentative or signed mess
 measure: throughput
 versus: [pbft, multipaxos]
 summary: "latency and throughput of MultiPaxos and PBFT, also with early replies or signatures; four replicas, simulated in a LAN"
+titles:
+  tentative: PBFT with tentative execution
+  signed: PBFT with signatures
 run:
   protocol: [multipaxos, pbft, tentative=pbft, signed=pbft]
   transport: sim

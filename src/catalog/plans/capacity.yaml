@@ -4,6 +4,8 @@ measure: throughput
 # This holds for cores of full speed. At a fifth of a core it becomes 50 ms.
 latencyBound: 10ms
 summary: "the highest throughput of four protocols, with small and large values; over TCP, as if each replica had its own machine"
+titles:
+  epaxos-whole: EPaxos with whole batches
 run:
   protocol: [multipaxos, raft, omnipaxos, epaxos, epaxos-whole=epaxos]
   transport: tcp

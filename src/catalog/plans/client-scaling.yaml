@@ -11,3 +11,9 @@ run:
   conflict: 0.02
 vary:
   clients: [1, 2, 4, 8, 16, 32]
+# A site's p99 needs thousands of requests, and a client sends about ten in a second.
+longer:
+  - { at: { clients: [1, 2] }, duration: 300s }
+  - { at: { clients: 4 }, duration: 600s }
+  - { at: { clients: 8 }, duration: 100s }
+  - { at: { clients: 16 }, duration: 30s }

@@ -3,6 +3,9 @@ question: How slow are the slowest requests as conflicts rise?
 measure: siteMean.p99
 versus: [epaxos, omnipaxos]
 summary: "tail latency as conflicts rise: protocols that tolerate two failures of five, with and without a leader; simulated"
+titles:
+  atlas-f2: Atlas with f=2
+  tempo-f2: Tempo with f=2
 run:
   protocol: [omnipaxos, swiftpaxos, epaxos, atlas-f2=atlas, tempo-f2=tempo]
   transport: sim

@@ -1,7 +1,10 @@
 name: partial-connectivity
 question: Who keeps serving when links between replicas are cut?
 measure: longestWait
-summary: "service while links between five replicas are cut: five scenarios, with and without PreVote; simulated"
+summary: "service while links between five replicas are cut: five scenarios, with and without PreVote and CheckQuorum; simulated"
+titles:
+  raft-prevote: Raft with PreVote and CheckQuorum
+  paxos-plain: MultiPaxos without PreVote and CheckQuorum
 run:
   # Each alias differs from its protocol's defaults: Raft has no PreVote and CheckQuorum by default, and MultiPaxos has.
   protocol: [omnipaxos, raft, raft-prevote=raft, multipaxos, paxos-plain=multipaxos, epaxos, atlas, tempo, swiftpaxos, mencius, chain]

@@ -3,6 +3,11 @@ question: Who has the lowest latency as commands touch more keys?
 measure: siteMean.mean
 versus: [epaxos, multipaxos]
 summary: "latency as commands touch more keys, with the same protocols as --plan variants; simulated"
+titles:
+  atlas-f2: Atlas with f=2
+  mencius-ooo: Mencius out of order
+  paxos-2b: MultiPaxos with votes to all
+  paxos-flexible: Flexible Paxos
 run:
   protocol: [all, atlas-f2=atlas, mencius-ooo=mencius, paxos-2b=multipaxos, paxos-flexible=multipaxos]
   transport: sim

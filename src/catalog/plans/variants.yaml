@@ -2,6 +2,11 @@ name: variants
 question: Which variant of the protocols has the lowest latency as conflicts rise?
 measure: siteMean.mean
 summary: "eight protocols as conflicts rise, plus Atlas with f=2, out-of-order Mencius, votes sent to all and Flexible Paxos; simulated"
+titles:
+  atlas-f2: Atlas with f=2
+  mencius-ooo: Mencius out of order
+  paxos-2b: MultiPaxos with votes to all
+  paxos-flexible: Flexible Paxos
 run:
   protocol: [all, atlas-f2=atlas, mencius-ooo=mencius, paxos-2b=multipaxos, paxos-flexible=multipaxos]
   transport: sim

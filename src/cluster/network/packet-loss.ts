@@ -26,7 +26,7 @@ const recoveryOf = (roundTripTime: Micros): Micros => Math.round((9 * roundTripT
 
 /**
  * Returns the packets that CUBIC gets through in a round trip. That is Reno's window (Mathis et al., 1997), unless its own is
- * larger, as on long links with little loss (RFC 8312, section 5.1).
+ * larger, as on long links with little loss (RFC 9438, section 5.1).
  */
 const windowAt = ({ share, roundTrip: roundTripTime }: PacketLoss): number =>
   Math.max(1.22 / Math.sqrt(share), 1.054 * (roundTripTime / second / share) ** 0.75);

@@ -61,12 +61,12 @@ export function doubtsAbout(setting: Setting, key: string | null, showsRate: boo
       ...rulesOf(run).filter((rule) => ruleNamed(rule).effect !== "accident"),
     ],
   );
-  const splits = isCapacity || runs.some(isShapedBySplits) ? splitNote(series) : [];
+  const isCompared = key !== null || series.length > 1;
+  const splits = isCapacity || (isCompared && runs.some(isShapedBySplits)) ? splitNote(series) : [];
   const isBorrowed = runs.some(({ costs, limit }) => costs?.borrowed && (showsRate || limit?.by === "replica"));
   const borrowed =
     "these CPU costs describe another implementation, which paxbench list costs names. To measure the implementations in paxbench, use sweep --plan capacity";
   const alwaysFast = fastPathNotes(series, (run) => isTooSmallForSlowPath(run) && !run.alwaysFast!.unless.options);
-  const isCompared = key !== null || series.length > 1;
   const cores = isCompared
     ? [...(showsRate || key === "rate" ? sharedCoresNote(runs) : []), ...slowCoresNote(runs)]
     : [];

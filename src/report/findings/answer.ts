@@ -1,22 +1,24 @@
 /** The answer to an experiment's question. The terminal, the page, findings.md and papers only format it. */
+import { loadKeys } from "../../bench/result/caveats.ts";
+import { isStall } from "../../bench/result/metric.ts";
 import type { Asked } from "../../bench/sweep/plan-file.ts";
 import { median } from "../list.ts";
 import { assumptionsOf } from "../series/assumptions.ts";
 import { p50Measure, p99Measure, sitesDiffer, throughputMeasure, waitMeasure } from "../series/measures.ts";
 import { briefPhrases } from "../series/phrases.ts";
-import type { Setting } from "../series/setting.ts";
+import { type Setting, withSpokenNames } from "../series/setting.ts";
 import { valueNamed } from "../series/spoken.ts";
 import { type AnswerTable, answerTable, curvesIn, mapTable } from "../tables/answer.ts";
 import { duration, number } from "../text.ts";
 import { type Alert, doubtsAbout, outages, survivors } from "./alerts.ts";
 import { type Capacities, capacityAnswer } from "./capacity.ts";
 import { type Metric, metricFor, metricIn, throughput } from "./metrics.ts";
-import { pairOrder, type Sides } from "./pair.ts";
+import { leadersAt, pairOrder, type Sides } from "./pair.ts";
 import { byPanel, byValue, type Point, pointsOf, runsAt, seriesAt, withoutBaselines } from "./points.ts";
 import { questionFor, titleFor } from "./question.ts";
 import { contenders, hasSingleLiveRuns, hasStopped, hasWinner, type Standing, standings } from "./rank.ts";
 import { rankingOf } from "./reasons.ts";
-import { aboutPair, aboutPoint, aboutSingleRuns, type Sentence } from "./sentences.ts";
+import { aboutPair, aboutPoint, aboutSingleRuns, aboutValues, type Sentence } from "./sentences.ts";
 
 /** One table of an answer, and what is said about it. */
 export interface Part {
@@ -57,9 +59,9 @@ const meaningOfWait: Alert = {
 export const sentencesIn = ({ parts }: Answer): Sentence[] => parts.flatMap(({ sentences }) => sentences);
 
 /** `key` is null if nothing varies. */
-export function answerTo(asked: Asked, setting: Setting, key: string | null): Answer {
-  const series = setting.series.map((one) => ({ ...one, label: one.spokenLabel }));
-  const all = pointsOf({ ...setting, series }, key);
+export function answerTo(asked: Asked, given: Setting, key: string | null): Answer {
+  const setting = withSpokenNames(given, "(failed a check)");
+  const all = pointsOf(setting, key);
   const metric = metricIn(setting.runs, asked.measure) ?? metricFor(setting.runs);
   const isReplaced = asked.measure !== undefined && !metricIn(setting.runs, asked.measure);
   const isSingle = key === null && setting.series.length === 1;
@@ -99,7 +101,7 @@ export function answerTo(asked: Asked, setting: Setting, key: string | null): An
     metric,
     alerts: [
       ...outages(all),
-      ...assumptionsOf(setting.runs).map((text) => ({ kind: "assumption", text }) as const),
+      ...assumptionsOf(setting.runs, true).map((text) => ({ kind: "assumption", text }) as const),
       ...(capacity?.alerts ?? []),
       ...(isReplaced ? [{ kind: "measure", text: replaced } as const] : []),
       ...(isUnranked
@@ -133,36 +135,55 @@ export function sentencesOn(
 ): Sentence[] {
   if (panel.some(({ entries }) => entries.some(hasStopped))) return survivors(withoutBaselines(panel));
   const axis = standingsAt(metric, panel, all);
-  const sides = sidesOf(metric, axis, versus);
-  const onPair = sides ? aboutPair(pairOrder(sides, axis)) : [];
   const last = axis.at(-1)!;
-  // A sentence on the last point would then only repeat a cell, or take the last word from the pair.
-  const isOneRow = axis.length > 1 && curvesIn(metric, axis).length === 1;
-  return isOneRow || (onPair.length > 0 && !hasWinner(last)) ? onPair : [...onPair, ...aboutPoint(metric, last)];
+  if (axis.length === 1) return aboutPoint(metric, last);
+  const isOrdered = isNumeric(last.point);
+  const sides = sidesOf(metric, axis, versus, isOrdered);
+  const pair = sides && pairOrder(sides, axis);
+  const onPair = pair ? aboutPair(pair) : [];
+  if (axis.every(({ doubt }) => doubt !== null)) return onPair.length > 0 ? onPair : aboutPoint(metric, last);
+  // Among values without an order, the last is only the one that was typed last.
+  const addsWinner =
+    isOrdered &&
+    curvesIn(metric, axis).length > 1 &&
+    (onPair.length === 0 || (hasWinner(last) && !last.best.some(({ name }) => leadersAt(pair!).includes(name))));
+  // The length of an outage matters more than who has the shortest.
+  if (addsWinner && !isStall(metric.measure)) return [...onPair, ...aboutPoint(metric, last)];
+  // More load raises all values, so only their order is news.
+  if (onPair.length > 0 && loadKeys.includes(last.point.key!) && !isStall(metric.measure)) return onPair;
+  const subject = isOrdered && !isStall(metric.measure) ? (sides?.[0] ?? curvesIn(metric, axis)[0]!.names) : null;
+  return [...onPair, ...aboutValues(metric, axis, subject)];
 }
 
-/** Without the pair that the plan names, only two curves make a pair. */
-function sidesOf(metric: Metric, axis: readonly Standing[], versus: readonly string[]): Sides | null {
+const isNumeric = ({ x, key }: Point): boolean => typeof x === "number" && key !== "leader";
+
+/** Without the pair that the plan names, two curves make a pair, or the best two if no point matters more than another. */
+function sidesOf(
+  metric: Metric,
+  axis: readonly Standing[],
+  versus: readonly string[],
+  isOrdered: boolean,
+): Sides | null {
   const series = seriesAt(axis.map(({ point }) => point));
   const [a, b] = versus.map((protocol) =>
     series.flatMap(([name, [first]]) => (first!.runs[0]!.protocol === protocol ? name : [])),
   );
   if (a?.length === 1 && b?.length === 1) return [a, b];
-  const curves = curvesIn(metric, axis).filter(({ isBaseline }) => !isBaseline);
-  return curves.length === 2 ? [curves[0]!.names, curves[1]!.names] : null;
+  const [first, second, third] = curvesIn(metric, axis).filter(({ isBaseline }) => !isBaseline);
+  return first && second && !(third && isOrdered) ? [first.names, second.names] : null;
 }
 
 /** Makes the first protocol's settings the series: the panels of a numeric key, or else the values of the key. */
 function bySetting(points: readonly Point[]): Point[] {
   const [[protocol] = []] = seriesAt(points);
-  const isNumeric = typeof points[0]?.x === "number" && points[0].key !== "leader";
-  return (isNumeric ? byValue(points) : byPanel(points)).map((own) => {
+  const isOrdered = isNumeric(points[0]!);
+  return (isOrdered ? byValue(points) : byPanel(points)).map((own) => {
     const { key, x, settings } = own[0]!;
     const entries = own.flatMap((point) => {
-      const name = `${protocol} with ${isNumeric ? point.settings : valueNamed(key!, point.x)}`;
+      const name = `${protocol} with ${isOrdered ? point.settings : valueNamed(key!, point.x)}`;
       return point.entries.filter((one) => one.name === protocol).map(({ runs }) => ({ name, runs }));
     });
-    const place = isNumeric ? { key, x } : { key: settings === "" ? null : "", x: settings };
+    const place = isOrdered ? { key, x } : { key: settings === "" ? null : "", x: settings };
     return { ...place, panel: "", settings: "", entries };
   });
 }

@@ -25,7 +25,7 @@ export function keyOfMarks(columns: readonly Standing[], said?: Standing): strin
   const why = reasons
     .filter((one) => !known.includes(one))
     .map((one) => doubtFor(one, runs))
-    .map((doubt) => (doubt.reason === "noise" ? doubt.remedy : doubtText(doubt)));
+    .map((doubt) => (["noise", "moment"].includes(doubt.reason) ? doubt.remedy : doubtText(doubt)));
   const undecided = `${marks.undecided} ${tooClose} against the best`;
   const flaws = distinct(columns.flatMap(({ flawed }) => flawed.map(({ flaw }) => flaw!)));
   const doubts = columns.flatMap(({ doubt }) => (doubt && !known.includes(doubt.reason) ? doubtText(doubt) : []));
@@ -34,6 +34,6 @@ export function keyOfMarks(columns: readonly Standing[], said?: Standing): strin
     ...(isRanked ? [bestNote] : []),
     ...(reasons.length > 0 ? [undecided + (why.length > 0 ? `: ${why.join(". Elsewhere: ")}` : "")] : []),
     ...flaws.map((flaw) => `${marks.flawed} ${doubtFor(flaw, runs).verdict}`),
-    ...distinct(doubts).map((doubt) => `${isRanked ? `columns without ${marks.best}` : "not ranked"}: ${doubt}`),
+    ...distinct(doubts).map((doubt) => `${isRanked ? `columns without ${marks.best}` : "all columns"}: ${doubt}`),
   ];
 }

@@ -46,6 +46,7 @@ export function doubtFor(reason: Doubt["reason"], runs: readonly RunResult[]): D
       "to avoid that, run with --set think=1ms or --rate",
     ],
     missing: ["not ranked, as runs are missing", "run all protocols at this point"],
+    moment: [tooClose, "the moment of the fault may explain the difference"],
     noise: [tooClose, "a higher --repeat or a longer --duration may decide it"],
     offered: ["the offered rate", "saturate finds the highest throughput"],
     sameMoment: [

@@ -1,4 +1,5 @@
 /** Describes the scenarios of a section, each in one line. */
+import { downPrefix, regionDown } from "../../bench/plan/regions.ts";
 import { scenarioNames, scenarioSummary } from "../../bench/plan/scenario.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import { faultInWords } from "../faults.ts";
@@ -11,6 +12,8 @@ export const scenarioLines = (runs: readonly RunResult[]): [name: string, line: 
   [...Map.groupBy(runs, ({ scenario }) => scenario)].flatMap(([name, [first]]) => {
     if (!name) return [];
     if (first!.steps === undefined && scenarioNames().includes(name)) return [[name, scenarioSummary(name)]];
+    if (first!.steps === undefined && name.startsWith(downPrefix))
+      return [[name, regionDown(name.slice(downPrefix.length), []).summary!]];
     const steps = (first!.faults?.events ?? []).map(
       ({ atMs, fault }) => `at ${duration(atMs)} ${faultInWords(fault, (replica) => `replica ${replica}`)}`,
     );

@@ -1,6 +1,5 @@
 /** Puts a standing or the order of a pair into words, and decides nothing. */
 import { isStall } from "../../bench/result/metric.ts";
-import { tooClose } from "../series/names.ts";
 import { valuesNamed } from "../series/spoken.ts";
 import type { Finding } from "./finding.ts";
 import type { Metric } from "./metrics.ts";
@@ -10,10 +9,12 @@ import { atLeast, type Contender, exactly, leadIn, type Standing, valueText, why
 import { doubtFor, doubtText } from "./reasons.ts";
 import { capitalized, list, phrase, range } from "./words.ts";
 
-/** Sentences about outages, capacities and knees have neither value. */
+/** Sentences about outages, capacities and knees have none of these values. */
 export interface Sentence extends Finding {
   readonly standing?: Standing;
   readonly pair?: PairOrder;
+  /** The lowest and the highest value that a sentence names. */
+  readonly extremes?: readonly { readonly point: Point; readonly one: Contender }[];
 }
 
 const namesOf = (all: readonly Contender[]): string => list(all.map(({ name }) => name));
@@ -68,30 +69,59 @@ function marginText(ratio: number, next: readonly Contender[]): string {
   return `That is ${atLeast(next[0]!)}${range([100 * Math.abs(ratio - 1)])} % ${ratio < 1 ? "less" : "more"} than ${rival}`;
 }
 
-/** Says where along the axis the first side of a pair is ahead of the second, and where it is not. */
+/**
+ * Says where along the axis the first side of a pair is ahead of the second, behind or level, and by how much. The table shows the
+ * points at which that is not known.
+ */
 export function aboutPair(pair: PairOrder): Sentence[] {
   const { sides, orders } = pair;
   const axis = orders.map(({ point }) => point);
-  if (axis.length < 2 || orders.every(({ order }) => order === "unranked")) return [];
-  const rival = list(sides[1]);
-  const parts = [...Map.groupBy(orders, ({ order }) => order)].map(([order, own], index) => {
+  // The points of `--refine` lie around a crossing, where a tie is no news.
+  const isRefined = runsAt(axis).some(({ refined }) => refined);
+  const said: readonly Order[] = isRefined ? ["ahead", "behind"] : ["ahead", "behind", "level"];
+  const decided = orders.filter(({ order }) => said.includes(order));
+  if (decided.length === 0) return [];
+  const parts = [...Map.groupBy(decided, ({ order }) => order)].map(([order, own], index) => {
+    const rival = index > 0 ? "" : phrase(order === "ahead" ? "of" : order === "level" ? "with" : "", list(sides[1]));
     const points = own.map(({ point }) => point);
-    return phrase(wordsFor(order, index === 0 ? rival : null), stretchOf(points, axis));
+    const ratios = own.flatMap((one) => one.ratios);
+    return phrase(order, rival, marginsOf(order, ratios), stretchOf(points, axis));
   });
   const clauses = parts.map((part, index) => (index > 0 && index === parts.length - 1 ? `and ${part}` : part));
   const claim = `${list(sides[0])} ${sides[0].length > 1 ? "are" : "is"} ${clauses.join(", ")}`;
   return [{ text: `${[capitalized(withPanels(axis)), claim].filter(Boolean).join(", ")}.`, exact: "", pair }];
 }
 
-/** Only the first clause of a sentence names the `rival`. */
-const wordsFor = (order: Order, rival: string | null): string =>
-  ({
-    ahead: rival ? `ahead of ${rival}` : "ahead",
-    behind: rival ? `behind ${rival}` : "behind",
-    level: rival ? `level with ${rival}` : "level",
-    close: rival ? `${tooClose} against ${rival}` : tooClose,
-    unranked: rival ? `not ranked against ${rival}` : "not ranked",
-  })[order];
+/** A percentage says nothing if one side is zero or nearly so. */
+function marginsOf(order: Order, ratios: readonly number[]): string {
+  if (ratios.some((ratio) => !(ratio >= 0.01 && ratio < Infinity))) return "";
+  const percents = ratios.map((ratio) => 100 * Math.abs(ratio - 1));
+  if (order === "level") return `(within ${Math.max(1, Math.ceil(Math.max(...percents)))} %)`;
+  if (Math.min(...ratios) >= 2) return `(${range(ratios, 0.1)} times as much)`;
+  return `(${range(percents)} % ${ratios[0]! < 1 ? "less" : "more"})`;
+}
+
+/** Gives the lowest and the highest value of the series with these names, or with null of all series. */
+export function aboutValues(
+  { measure, noun }: Metric,
+  axis: readonly Standing[],
+  names: readonly string[] | null,
+): Sentence[] {
+  const own = axis.flatMap(({ point, all }) =>
+    all.flatMap((one) => (names === null || one.name === names[0] ? { point, one } : [])),
+  );
+  if (own.length === 0) return [];
+  const rising = own.toSorted((a, b) => a.one.spread.median - b.one.spread.median);
+  const [low, high] = [withUnit(rising[0]!.one), withUnit(rising.at(-1)!.one)];
+  const ends = [own[0]!, own.at(-1)!];
+  // The first and the last point describe a curve only if it has no peak or dip between them.
+  const areEnds = names !== null && [low, high].every((value) => ends.some(({ one }) => withUnit(one) === value));
+  const placed = ends.map(({ point, one }) => `${withUnit(one)} ${atValues([point], [point])}`).join(", and ");
+  const values = low === high ? `is ${low}` : areEnds ? `is ${placed}` : `lies between ${low} and ${high}`;
+  const subject = phrase(isStall(measure) ? "the longest" : "the", noun, names === null ? "" : `of ${list(names)}`);
+  const text = [withPanels([own[0]!.point]), `${subject} ${values}`].filter(Boolean).join(", ");
+  return [{ text: `${capitalized(text)}.`, exact: "", extremes: [rising[0]!, rising.at(-1)!] }];
+}
 
 /** Returns, for example, "up to 10 % conflicts", "from 30 % conflicts on" or "at 0 and 100 % conflicts". */
 function stretchOf(some: readonly Point[], axis: readonly Point[]): string {

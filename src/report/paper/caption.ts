@@ -21,7 +21,6 @@ export function inBrief(setting: Setting): string[] {
   return [
     capitalized(mainPhrases(setting.runs, conditionsRoom).phrases.join("; ")),
     ...assumptionsOf(setting.runs),
-    ...(toleranceKey(series.map(({ runs }) => runs)).length > 0 ? ["Labels give f, the tolerated failures"] : []),
     ...(doubts.length > 0 ? [`Warning: ${doubts.join("; ")}`] : []),
     ...series.flatMap(({ name, runs }) => failures(name, runs)),
   ];

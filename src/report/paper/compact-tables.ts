@@ -3,7 +3,7 @@ import { endingOf } from "../figures/figures.ts";
 import { pooled } from "../figures/theme.ts";
 import { mainMeasures, meanMeasureOf, type Measure, sitePercentilesOf } from "../series/measures.ts";
 import { plotted, withoutRefined } from "../series/plotted.ts";
-import { type Setting, suffix } from "../series/setting.ts";
+import { type Setting, suffix, withSpokenNames } from "../series/setting.ts";
 import { panelName, panelsOf, seriesOf, sweepPoints, titleOf, valuesOf, valueText } from "../series/sweep-points.ts";
 import { withAnswersOnly } from "../../bench/result/metric.ts";
 import { panelOf } from "../series/families.ts";
@@ -13,7 +13,7 @@ const mostRows = 30;
 
 /** Returns a table per measure with a column for each value of `key`, or one table of all measures if nothing varies. */
 export function compactTables(whole: Setting, key: string | null): Table[] {
-  const setting = plotted(withoutRefined(whole));
+  const setting = plotted(withoutRefined(withSpokenNames(whole)));
   if (setting === null) return [];
   const shown = [...mainMeasures, ...sitePercentilesOf(setting.runs), meanMeasureOf(setting.runs)].filter((measure) =>
     setting.runs.some((run) => measure.of(withAnswersOnly(run)) !== null),

@@ -6,8 +6,9 @@ import { endingOf } from "../figures/figures.ts";
 import { gridOf } from "../tables/answer.ts";
 import { overallTables } from "../page/page.ts";
 import type { Section } from "../page/sections.ts";
-import { namedRuns } from "../series/notes.ts";
-import { suffix } from "../series/setting.ts";
+import { namedRuns, namedSeries } from "../series/notes.ts";
+import { suffix, withSpokenNames } from "../series/setting.ts";
+import { toleranceKey } from "../series/tolerance.ts";
 import { allRuns, type Source } from "../series/source.ts";
 import { spreadName } from "../series/spread.ts";
 import type { Table } from "../tables/table.ts";
@@ -63,12 +64,15 @@ export async function renderPaper(
     tables.push(name);
   };
   for (const { setting, key, answer, tables: own } of sections) {
-    const [about, comments] = [inBrief(setting), aboutSetting(setting)];
+    const [about, comments] = [inBrief(withSpokenNames(setting)), aboutSetting(setting)];
     const name = `best${key === null ? "" : endingOf({ key })}${suffix(setting)}`;
     // The first table gets the plain name, so it must be the one that decides, which has the sentences.
     for (const { table } of (answer?.parts ?? []).toSorted((a, b) => +!a.sentences[0] - +!b.sentences[0]))
       if (table) addTable({ ...gridOf(table), name, title: "" }, [table.title, ...table.notes, ...about], comments);
-    for (const table of [...compactTables(setting, key), ...own]) addTable(table, [titleOf(table), ...about], comments);
+    for (const table of compactTables(setting, key)) addTable(table, [titleOf(table), ...about], comments);
+    // These tables have the short names of their CSV files.
+    const tolerance = toleranceKey(namedSeries(setting).map(({ runs }) => runs));
+    for (const table of own) addTable(table, [titleOf(table), ...inBrief(setting), ...tolerance], comments);
   }
   const runs = allRuns(sources);
   const failed = namedRuns(runs).flatMap(({ name, runs: own }) => failures(name, own));

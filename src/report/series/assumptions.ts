@@ -1,17 +1,36 @@
 /** States the assumptions that can decide a comparison. They stand beside every answer, and in every figure and caption. */
-import { harnessOptions } from "../../bench/plan/harness-options.ts";
-import { outageIn } from "../../bench/result/outage.ts";
+import { routingNotes } from "../../bench/result/caveats.ts";
+import { unequalDetection } from "../../bench/result/failure-detection.ts";
+import { hasLeader } from "../../bench/result/leaders.ts";
 import type { RunResult } from "../../bench/result/result.ts";
-import { list } from "../findings/words.ts";
+import { capitalized, list } from "../findings/words.ts";
 import { distinct } from "../list.ts";
 import { number } from "../text.ts";
-import { unlikeOptionsIn } from "./unlike-options.ts";
+import { type UnlikeOption, unlikeOptionsIn } from "./unlike-options.ts";
 
-export const assumptionsOf = (runs: readonly RunResult[]): string[] => [
-  ...noBatching(runs),
-  ...unequalOptions(runs),
-  ...switchedOff(runs),
-];
+/** With `advises`, they also name the flags that help, which a figure or a paper has no use for. */
+export const assumptionsOf = (runs: readonly RunResult[], advises = false): string[] => {
+  const series = [...Map.groupBy(runs, ({ title }) => title)].map(([name, own]) => ({ name, runs: own }));
+  return [
+    ...[...unequalDetection(series), ...routingNotes(series)].map((note) => `${capitalized(note)}.`),
+    ...poorLeader(runs, advises),
+    ...noBatching(runs),
+    ...unequalOptions(runs),
+  ];
+};
+
+/** A sweep over leaders shows the alternatives itself. Of several clusters, the one that would gain the most is named. */
+function poorLeader(runs: readonly RunResult[], advises: boolean): string[] {
+  const led = runs.filter((run) => run.betterLeader && hasLeader(run) && !Object.hasOwn(run.varied ?? {}, "leader"));
+  const share = ({ betterLeader: found }: RunResult): number => found!.latencyMs / found!.insteadOfMs;
+  const [run] = led.toSorted((a, b) => share(a) - share(b));
+  if (run === undefined) return [];
+  const { site, latencyMs, insteadOfMs } = run.betterLeader!;
+  const size = runs.some(({ replicas }) => replicas !== run.replicas) ? ` of ${run.replicas} replicas` : "";
+  return [
+    `With the leader${size} at ${site} instead of ${run.leader}, the round trips of a write would take ${number(latencyMs)} instead of ${number(insteadOfMs)} ms${advises ? "; use --leader best" : ""}.`,
+  ];
+}
 
 /** A replica that takes one input at a time never has two requests to put into a batch. */
 export function noBatching(runs: readonly RunResult[]): string[] {
@@ -39,27 +58,21 @@ const mayMatter = (
   nonDefault === undefined ||
   Object.keys(nonDefault).some((key) => key.split(".").at(-1) === name && !automaticOptions?.includes(key));
 
-function unequalOptions(runs: readonly RunResult[]): string[] {
-  const all = unlikeOptionsIn(runs).flatMap(({ name, settings }) =>
-    runs.some((run) => mayMatter(name, run)) ? settings : [],
-  );
-  const parts = [...Map.groupBy(all, ({ titles }) => list(titles))].map(
-    ([who, own]) => `${who} ${own[0]!.titles.length > 1 ? "have" : "has"} ${list(own.map(({ setting }) => setting))}`,
-  );
-  return parts.length === 0 ? [] : [`The protocols' options differ: ${parts.join("; ")}.`];
-}
+/** Returns the options that differ between the protocols, and may matter. */
+export const statedOptions = (runs: readonly RunResult[]): UnlikeOption[] =>
+  unlikeOptionsIn(runs, true).filter(({ name }) => runs.some((run) => mayMatter(name, run)));
 
-/** A protocol that stopped serving may have an option against that, which no rival has and which therefore does not differ. */
-function switchedOff(runs: readonly RunResult[]): string[] {
-  return [...Map.groupBy(runs.filter(outageIn), ({ title }) => title)].flatMap(([title, own]) => {
-    const isOwn = (name: string): boolean =>
-      !Object.hasOwn(harnessOptions, name) &&
-      runs.every((run) => run.title === title || !Object.hasOwn(run.options, name));
-    const off = Object.keys(own[0]!.options).filter(
-      (name) => isOwn(name) && own.every(({ options }) => options[name] === false),
-    );
-    return off.length === 0
-      ? []
-      : `${title} ran with ${list(off.map((name) => `${name}=false`))}, and may behave differently with other settings.`;
+/** If only some protocols leave a common default, only they are named. */
+function unequalOptions(runs: readonly RunResult[]): string[] {
+  const all = statedOptions(runs).flatMap(({ settings }) => {
+    const changed = settings.filter(({ isDefault }) => !isDefault);
+    const isCommon = settings.length - changed.length === 1;
+    return (isCommon ? changed : settings).map((one) => ({ ...one, verb: isCommon ? "set" : "have" }));
   });
+  const parts = [...Map.groupBy(all, ({ titles, verb }) => `${list(titles)} ${verb}`).values()].map((own) => {
+    const { titles, verb } = own[0]!;
+    const form = titles.length > 1 ? verb : verb === "set" ? "sets" : "has";
+    return `${list(titles)} ${form} ${list(own.map(({ setting }) => setting))}`;
+  });
+  return parts.length === 0 ? [] : [`The protocols' options differ: ${parts.join("; ")}.`];
 }

@@ -89,9 +89,9 @@ function scaledOptions(runs: readonly RunResult[]): Map<string, string[]> {
 }
 
 /** Removes the varied options, so that a protocol keeps its style and its name across the sweep. */
-function withoutOptions({ result, curves }: MeasuredRun, keys: readonly string[]): MeasuredRun {
+function withoutOptions({ result, ...rest }: MeasuredRun, keys: readonly string[]): MeasuredRun {
   const own = keys.map((key) => (key.startsWith(`${result.protocol}.`) ? key.slice(result.protocol.length + 1) : key));
-  return { result: { ...result, options: without(result.options, own) }, curves };
+  return { result: { ...result, options: without(result.options, own) }, ...rest };
 }
 
 export function without<T>(values: Readonly<Record<string, T>>, keys: readonly string[]): Record<string, T> {

@@ -20,6 +20,7 @@ import { statedReadsOf } from "./phrases.ts";
 import { namer, type Setting } from "./setting.ts";
 import { toleranceKey } from "./tolerance.ts";
 import { withUnits } from "./units.ts";
+import { bareName } from "./unlike-options.ts";
 
 /** A figure may show only some runs of its series, and `Setting.runs` then has only those. */
 export function namedSeries({ series, runs: shown }: Setting): NamedRuns[] {
@@ -49,12 +50,17 @@ export function termNotes(series: readonly NamedRuns[]): string[] {
 export const unequalTerms = (series: readonly NamedRuns[]): string[] =>
   [traitorNotes, changedOptions, detectionNote, generatorsNote, messageNotes].flatMap((notesOf) => notesOf(series));
 
-/** Lists the options that a user or a plan has set, without those that the conditions state. */
-export function changedOptions(series: readonly NamedRuns[], withAutomatic = false): string[] {
+/** Lists the options that a user or a plan has set, without those that the conditions state and those that were `said`. */
+export function changedOptions(
+  series: readonly NamedRuns[],
+  withAutomatic = false,
+  said: readonly string[] = [],
+): string[] {
   const trimmed = (run: RunResult): RunResult => {
     const { nonDefault = {}, automaticOptions = [], conflictRate } = run;
     const stated = { conflict: conflictRate?.nominal, reads: statedReadsOf(run) };
     const known = Object.entries(stated).flatMap(([key, value]) => (nonDefault[key] === value ? key : []));
+    known.push(...Object.keys(nonDefault).filter((key) => said.includes(bareName(key))));
     return { ...run, nonDefault: without(nonDefault, [...known, ...(withAutomatic ? [] : automaticOptions)]) };
   };
   return optionsNote(withUnits(series.map(({ name, runs }) => ({ name, runs: runs.map(trimmed) }))));

@@ -1,10 +1,11 @@
 /** Puts the conditions of runs into words. If runs differ in one, as in a sweep, it gives the range or all values. */
 import { lan } from "../../bench/plan/flags.ts";
+import { cloudWith } from "../../bench/plan/sites.ts";
 import { ageOf, ageText } from "../../bench/result/topology-age.ts";
 import { type ConditionName, reportOrder, commonWarmupMs } from "../../bench/result/conditions.ts";
 import { measuredConflictOf } from "../../bench/result/metric.ts";
 import { hadSlowCores } from "../../bench/result/lead.ts";
-import { leaderTitle } from "../../bench/result/leaders.ts";
+import { hasLeader, leaderTitle } from "../../bench/result/leaders.ts";
 import { partitionTerms } from "../../bench/result/partitions.ts";
 import { percent } from "../../bench/result/percent.ts";
 import type { RunResult } from "../../bench/result/result.ts";
@@ -28,10 +29,18 @@ interface Wording {
 }
 
 const wordings: Readonly<Record<ConditionName, Wording>> = {
-  network: { brief: (runs) => network(runs, datedTopology), inFigure: (runs) => network(runs, withYear) },
+  network: {
+    brief: (runs) => inRegions(runs) ?? network(runs, datedTopology),
+    inFigure: (runs) => inRegions(runs) ?? network(runs, withYear),
+    details: (runs) => (inRegions(runs) ? [`topology ${runs[0]!.topology}`] : []),
+  },
   sites: {
     brief: (runs) =>
-      distinct(runs.flatMap(({ replicaSites }) => (replicaSites ? [`replicas at ${replicaSites.join(", ")}`] : []))),
+      inRegions(runs)
+        ? []
+        : distinct(
+            runs.flatMap(({ replicaSites }) => (replicaSites ? [`replicas at ${replicaSites.join(", ")}`] : [])),
+          ),
   },
   replicas: { brief: (runs) => [[counted(runs, "replicas", "replica"), ...leader(runs)].join(", ")] },
   partitions: { brief: partitionTerms },
@@ -125,7 +134,7 @@ export function briefPhrases(runs: Runs): string[] {
 }
 
 /** No figure can be read without these conditions. */
-const essentials: readonly ConditionName[] = ["network", "scenario", "replicas", "load", "workload"];
+const essentials: readonly ConditionName[] = ["network", "scenario", "replicas", "load", "workload", "sites"];
 
 /** Returns the brief phrases if they have at most `room` characters, and otherwise only the essential ones. */
 export function mainPhrases(runs: Runs, room: number): { phrases: string[]; isCut: boolean } {
@@ -160,6 +169,17 @@ function network(runs: Runs, nameOf: (run: RunResult) => string): string[] {
   return [hosts.join(" or ")];
 }
 
+/** If the user has named regions of a cloud, they are the experiment, and the table of their round trips is a detail. */
+export function inRegions(runs: Runs): string[] | null {
+  const [{ topology, replicaSites }] = runs as [RunResult];
+  const cloud = cloudWith(topology ?? "");
+  const isSame = (run: RunResult): boolean =>
+    run.topology === topology && run.distances === undefined && String(run.replicaSites) === String(replicaSites);
+  if (cloud === undefined || replicaSites === undefined || !runs.every(isSame)) return null;
+  const year = ageOf(topology!)?.year;
+  return [`${either(runs, hostOf)} in ${replicaSites.join(", ")}`, `${cloud} round trips${year ? ` of ${year}` : ""}`];
+}
+
 function hostOf(run: RunResult): string {
   if (run.simulated) return transportNames["sim"]!;
   // A figure's line may have no room for the share, but must not pass its throughput off as that of real machines.
@@ -186,11 +206,8 @@ function withYear(run: RunResult): string {
   return age === undefined || name.includes(String(age.year)) ? name : `${name} (${age.year ?? "year unknown"})`;
 }
 
-/** Protocols without a leader ignore --leader, unless their clients are sent there. External systems elect their own. */
 function leader(runs: Runs): string[] {
-  const led = runs.filter(
-    ({ checks, external, options }) => !external && (checks.leaders !== "unknown" || options["ask"] === "leader"),
-  );
+  const led = runs.filter(hasLeader);
   return led.some(hasSites) ? [`${leaderTitle(led)} ${either(led, (run) => run.leader)}`] : [];
 }
 

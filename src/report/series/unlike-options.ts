@@ -6,7 +6,11 @@ import { distinct } from "../list.ts";
 export interface UnlikeOption {
   readonly name: string;
   /** Each setting, such as "preVote=false", with the titles of the protocols that have it. */
-  readonly settings: readonly { readonly setting: string; readonly titles: readonly string[] }[];
+  readonly settings: readonly {
+    readonly setting: string;
+    readonly titles: readonly string[];
+    readonly isDefault: boolean;
+  }[];
 }
 
 /** Returns entries such as "preVote=false (Raft), preVote=true (MultiPaxos)". */
@@ -15,13 +19,13 @@ export const unlikeOptions = (runs: readonly RunResult[]): string[] =>
     settings.map(({ setting, titles }) => `${setting} (${titles.join(", ")})`).join(", "),
   );
 
-/** Omits options that a sweep varies, because its points show them. */
-export function unlikeOptionsIn(runs: readonly RunResult[]): UnlikeOption[] {
+/** Omits options that a sweep varies, because its points show them. Without `withEvened`, it also omits timeouts that even the terms. */
+export function unlikeOptionsIn(runs: readonly RunResult[], withEvened = false): UnlikeOption[] {
   const names = distinct(runs.flatMap(({ options }) => Object.keys(options)));
   // Protocols count their timeouts differently, so equal terms can need different values.
   const soonest = distinct(runs.flatMap((run) => ("electionTimeout" in run.options ? [detectionTimesOf(run)[0]] : [])));
   return names
-    .filter((name) => !(name === "electionTimeout" && soonest.length === 1 && soonest[0]))
+    .filter((name) => withEvened || !(name === "electionTimeout" && soonest.length === 1 && soonest[0]))
     .filter((name) => runs.every(({ varied = {} }) => !Object.hasOwn(varied, name)))
     .flatMap((name) => {
       const having = Map.groupBy(
@@ -30,10 +34,27 @@ export function unlikeOptionsIn(runs: readonly RunResult[]): UnlikeOption[] {
       );
       const settings = [...having.values()].map((own) => {
         const values = distinct(own.map(({ options }) => options[name]));
-        return { title: own[0]!.title, setting: `${name}=${values.join(" or ")}` };
+        return {
+          title: own[0]!.title,
+          setting: `${name}=${values.join(" or ")}`,
+          isDefault: !own.some((run) => hasChanged(run, name)),
+        };
       });
       const groups = [...Map.groupBy(settings, ({ setting }) => setting)];
       if (groups.length < 2) return [];
-      return { name, settings: groups.map(([setting, own]) => ({ setting, titles: own.map(({ title }) => title) })) };
+      return {
+        name,
+        settings: groups.map(([setting, own]) => ({
+          setting,
+          titles: own.map(({ title }) => title),
+          isDefault: own.some(({ isDefault }) => isDefault),
+        })),
+      };
     });
 }
+
+/** A name in `nonDefault` may have its owner as a prefix. */
+export const bareName = (key: string): string => key.split(".").at(-1)!;
+
+const hasChanged = ({ nonDefault = {} }: RunResult, name: string): boolean =>
+  Object.keys(nonDefault).map(bareName).includes(name);

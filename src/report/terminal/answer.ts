@@ -1,11 +1,12 @@
 /** Formats the answer of a run or a sweep for the terminal. */
-import { execNotes, routingNotes } from "../../bench/result/caveats.ts";
+import { execNotes } from "../../bench/result/caveats.ts";
 import type { ResultFile, RunResult } from "../../bench/result/result.ts";
 import { traitorNotes } from "../../bench/result/traitors.ts";
 import { type Alert, isDoubt } from "../findings/alerts.ts";
 import { type Answer, answerTo, type Part, sentencesIn } from "../findings/answer.ts";
 import { missedThresholds, withoutFaults } from "../findings/verdict.ts";
 import { distinct } from "../list.ts";
+import { statedOptions } from "../series/assumptions.ts";
 import { alongAxis, plainSettings, sweptSettings } from "../series/families.ts";
 import { changedOptions, namedByProtocol } from "../series/notes.ts";
 import { stylesOf } from "../series/style.ts";
@@ -47,7 +48,11 @@ export const answerOfRun = (answers: readonly Answer[]): Said => {
   const sentences = answers.flatMap(sentencesIn);
   return {
     lines: [
-      ...alertsIn(answers, (kind) => [...opening, "meaning", "borrowedCosts", "cores"].includes(kind), terminalWidth()),
+      ...alertsIn(
+        answers,
+        (kind) => [...opening, "meaning", "borrowedCosts", "cores", "split"].includes(kind),
+        terminalWidth(),
+      ),
       ...sentences.map(({ text }) => wrapped(text, terminalWidth())),
     ],
     reasons: sentences.flatMap(({ standing }) => standing?.doubt?.reason ?? []),
@@ -84,9 +89,12 @@ export function answerScreen(result: ResultFile, form: Form = "brief"): string {
 const termsOf = (runs: readonly RunResult[]): string[] => [
   ...scenarioNotes(runs),
   ...chosenFlags(runs),
-  ...[changedOptions, varyingTolerance, traitorNotes, routingNotes, execNotes].flatMap((notesOf) =>
-    notesOf(namedByProtocol(runs)),
+  ...changedOptions(
+    namedByProtocol(runs),
+    false,
+    statedOptions(runs).map(({ name }) => name),
   ),
+  ...[varyingTolerance, traitorNotes, execNotes].flatMap((notesOf) => notesOf(namedByProtocol(runs))),
 ];
 
 const partOf = ({ table: values, sentences }: Part): string[] => [

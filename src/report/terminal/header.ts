@@ -7,11 +7,11 @@ import { list } from "../findings/words.ts";
 import { distinct } from "../list.ts";
 import { changedOptions, namedByProtocol } from "../series/notes.ts";
 import { pairingNote } from "../series/pairing.ts";
-import { arrivalsOf, headerPhrases, newerTopologies, seedsOf, spokenWorkload } from "../series/phrases.ts";
+import { arrivalsOf, headerPhrases, inRegions, newerTopologies, seedsOf, spokenWorkload } from "../series/phrases.ts";
 import { costs, virtualTime } from "../series/simulated.ts";
 import { unlikeOptions } from "../series/unlike-options.ts";
 import { lines } from "../text.ts";
-import { clientsNote, execNotes, generatorsNote, multicastNote, routingNotes } from "../../bench/result/caveats.ts";
+import { clientsNote, execNotes, generatorsNote, multicastNote } from "../../bench/result/caveats.ts";
 import { hadCrashInWarmup } from "../../bench/result/degraded.ts";
 import { detectionNote } from "../../bench/result/failure-detection.ts";
 import { hadSlowCores } from "../../bench/result/lead.ts";
@@ -29,10 +29,13 @@ export const header = (runs: readonly RunResult[], more: readonly string[] = [],
     ...chosenWarmup(runs),
     ...(isBrief ? costs(runs) : [...arrivalsOf(runs), seedsOf(runs)]),
   ];
+  const placements = runs.flatMap(placementOf);
   const all = [
     ...(isBrief ? [`${list(distinct(runs.map(({ title }) => title)))} with ${spokenWorkload(runs)}`] : []),
     ...lines(phrases, " · ", terminalWidth()),
-    ...placementLines(runs.flatMap(placementOf)),
+    ...(isBrief && inRegions(runs) && placements.every(({ spares }) => spares.length === 0)
+      ? []
+      : placementLines(placements)),
     ...(form === "verbose" ? newerTopologies(runs) : []),
     ...scenarioNotes(runs),
     ...chosenFlags(runs),
@@ -45,8 +48,8 @@ export const header = (runs: readonly RunResult[], more: readonly string[] = [],
     ),
     ...(isBrief ? [] : unlikeOptions(runs).map((line) => `options differ: ${line}`)),
     ...toleranceLine(runs),
-    ...[traitorNotes, detectionNote, multicastNote, routingNotes, execNotes, generatorsNote, clientsNote].flatMap(
-      (notesOf) => notesOf(namedByProtocol(runs)),
+    ...[traitorNotes, detectionNote, multicastNote, execNotes, generatorsNote, clientsNote].flatMap((notesOf) =>
+      notesOf(namedByProtocol(runs)),
     ),
     ...(isBrief ? [] : virtualTime(runs)),
     ...pairingNote(runs),

@@ -47,3 +47,18 @@ test.each([
   const { kind, reason } = leadOf(liveSample(0, a), liveSample(1, b));
   expect(reason ?? kind).toBe(verdict);
 });
+
+test.each([
+  [350, "noise"],
+  [344, "level"],
+])("single simulations whose longest latencies are 344 and %i ms: %s", (other, verdict) => {
+  const [a, b] = [344, other].map((max, id) => {
+    const { latencyMs, ...rest } = run(0);
+    const response = { ...latencyMs.response, max };
+    return sampleOf(metricNamed("response.max"), [
+      { ...rest, protocol: `${id}`, latencyMs: { ...latencyMs, response } },
+    ]);
+  });
+  const { kind, reason } = leadOf(a, b);
+  expect(reason ?? kind).toBe(verdict);
+});

@@ -245,3 +245,60 @@ it("jitter and diskSync label their points in µs, whatever unit was typed", asy
   ]);
   await expectUsageError(planned(["jitter=1000,1ms"]), "jitter");
 });
+
+describe("a plan with longer points and titles", () => {
+  const text = `name: x
+titles: { quick: Raft with PreVote }
+run: { protocol: [raft, quick=raft], transport: sim, topology: even-20ms, duration: 2s, set: { quick.preVote: true } }
+vary: { clients: [1, 2] }
+longer: [{ at: { clients: 1 }, duration: 9s }]
+`;
+
+  it.each([
+    [{}, [9, 2]],
+    [{ duration: "3s" }, [3, 3]],
+    [{ transport: "inproc" }, [2, 2]],
+  ])("with %j runs for %j s", async (typed, seconds) => {
+    const { points } = await planned([], typed, file(text));
+    expect(points.map(({ plan }) => plan.duration / 1e6)).toEqual(seconds);
+  });
+
+  it.each([
+    [{}, { quick: "Raft with PreVote" }],
+    [{ protocol: ["quick=raft"] }, { quick: "Raft with PreVote" }],
+    [{ protocol: ["quick=multipaxos"] }, undefined],
+    [{ set: ["quick.preVote=false"] }, undefined],
+  ])("with %j has the titles %j", async (typed, titles) => {
+    expect((await planned([], typed, file(text))).asked.titles).toEqual(titles);
+  });
+
+  it.each([
+    ["at: { clients", "at: { conflict", "longer"],
+    ["{ quick: Raft", "{ quack: Raft", "titles"],
+    ["9s", "soon", "duration"],
+  ])("refuses %s as %s", (right, wrong, subject) =>
+    expectUsageError(planned([], {}, file(text.replace(right, wrong))), subject),
+  );
+});
+
+it.each([
+  [
+    "eu-west-1,us-east-1,ap-south-1,sa-east-1,us-west-2",
+    {},
+    { site: "us-east-1", latencyMs: expect.closeTo(160, -0.5), insteadOfMs: expect.closeTo(218, -0.5) },
+  ],
+  ["eu-west-1,us-east-1,ap-south-1,sa-east-1,us-west-2", { leader: "eu-west-1" }, undefined],
+  ["us-east-1,eu-west-1,ap-south-1,sa-east-1,us-west-2", {}, undefined],
+])("a run at %s with %j knows the better leader %j", simulation, async (sites, flags, better) => {
+  const typed = {
+    protocol: ["raft"],
+    transport: "sim",
+    topology: undefined,
+    sites,
+    duration: "1s",
+    clients: "1",
+    ...flags,
+  };
+  const [{ plan }] = (await planned(["conflict=0,1"], typed)).points;
+  expect((await simulatedResult(plan)).betterLeader).toEqual(better);
+});

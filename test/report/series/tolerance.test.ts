@@ -13,7 +13,11 @@ const legendOf = (runs, vary?) =>
 test("a protocol that tolerates fewer or more failures than a minority says so in legends and tables", () => {
   const runs = [1, 2, 4].map((toleratedFailures, id) => run(id, { toleratedFailures }));
   const names = ["Protocol A (f=1)", "Protocol B", "Protocol C (f=4)"];
-  expect(legendOf(runs)).toEqual(names);
+  expect(legendOf(runs)).toEqual([
+    "Protocol A (tolerates 1 failure)",
+    "Protocol B",
+    "Protocol C (tolerates 4 failures)",
+  ]);
   expect(runTable(runs).rows.map((row) => row[0].text)).toEqual(names);
   expect(toleranceKey(runs.map((one) => [one]))).toEqual(["f: failures tolerated, 2 unless stated"]);
 });
@@ -29,7 +33,11 @@ test.each([
 
 test("an unknown number is not taken for the usual one", () => {
   const runs = [1, 2, undefined].map((toleratedFailures, id) => run(id, { toleratedFailures }));
-  expect(legendOf(runs)).toEqual(["Protocol A (f=1)", "Protocol B", "Protocol C (f=?)"]);
+  expect(legendOf(runs)).toEqual([
+    "Protocol A (tolerates 1 failure)",
+    "Protocol B",
+    "Protocol C (fault tolerance unknown)",
+  ]);
 });
 
 const sized = (id, of) =>
@@ -42,14 +50,14 @@ test("in a sweep over replicas, protocols are compared at equal sizes and each s
   expect(legendOf([...usual, ...sized(2, () => 1), ...sized(3, (replicas) => replicas - 1)], vary)).toEqual([
     "Protocol A",
     "Protocol B",
-    "Protocol C (f=1)",
-    "Protocol D (f=2 to 4)",
+    "Protocol C (tolerates 1 failure)",
+    "Protocol D (tolerates 2 to 4 failures)",
   ]);
 });
 
 test("an option f is named once, and not at all in a sweep over it", () => {
   const runs = [1, 2].map((f) => run(0, { options: { f }, toleratedFailures: f }));
-  expect(legendOf(runs)).toEqual(["Protocol A (f=1)", "Protocol A (f=2)"]);
+  expect(legendOf(runs)).toEqual(["Protocol A (tolerates 1 failure)", "Protocol A (tolerates 2 failures)"]);
   const swept = runs.map((one) => ({ ...one, varied: one.options }));
   expect(legendOf(swept, [{ key: "f", values: [1, 2] }])).toEqual(["Protocol A"]);
 });
