@@ -1,7 +1,7 @@
 /** Decides which of two series of runs is ahead. Every output formats this decision, and none makes its own. */
 import { hadAccident } from "./accidents.ts";
 import { mayBeInLockstep } from "./caveats.ts";
-import { type FaultDoubt, faultDoubtBetween, hadElection, hadFailure } from "./elections.ts";
+import { type FaultDoubt, faultDoubtBetween, hadElection } from "./elections.ts";
 import { mean, median, type Ratio, unpairedRatio } from "./interval.ts";
 import { isBehind, keptUp } from "./limit.ts";
 import { isStall, type Metric, negligible, unansweredIn, withAnswersOnly } from "./metric.ts";
@@ -22,7 +22,6 @@ export type Reason =
   | "accident"
   | "singleRun"
   | "noise"
-  | "moment"
   | "lockstep"
   | "slowCores"
   | "costs"
@@ -124,7 +123,7 @@ export function leadOf(
   if (flaw !== null) return undecided(flaw);
   if (isLevel) return { kind: "level", ratio, interval };
   if (isOffered(a.measure, runs)) return undecided("offered");
-  if (!isShown) return undecided(isStall(a.measure) && runs.every(hadFailure) ? "moment" : "noise");
+  if (!isShown) return undecided("noise");
   if (difference < shownByOne && runs.some(mayBeInLockstep)) return undecided("lockstep");
   if (difference < slowCoreError && runs.some(hadSlowCores)) return undecided("slowCores");
   if (Math.max(ratio, 1 / ratio) - 1 < errorOfCosts(runs)) return undecided("costs");

@@ -46,8 +46,10 @@ export const shrinkWalk = (
     // An exchange of messages can only go as a whole, so all short stretches are tried.
     for (let size = best.walk.steps.length; size >= 1; size = size > longestStretch ? Math.ceil(size / 2) : size - 1) {
       const stride = size > longestStretch || best.walk.steps.length > 100 ? size : 1;
-      for (let at = 0; at < best.walk.steps.length && left > 0;)
+      for (let at = 0; at < best.walk.steps.length;) {
+        if (left <= 0) return best;
         if (!improves({ ...best.walk, steps: best.walk.steps.toSpliced(at, size) })) at += stride;
+      }
     }
   }
   return best;

@@ -5,7 +5,7 @@ import type { RunResult } from "../../bench/result/result.ts";
 import { tooClose } from "../series/names.ts";
 
 export interface Doubt {
-  readonly reason: Reason | "missing" | "fewRequests";
+  readonly reason: Reason | "missing" | "fewRequests" | "moment";
   readonly verdict: string;
   readonly remedy: string;
 }

@@ -19,11 +19,12 @@ export const assumptionsOf = (runs: readonly RunResult[], advises = false): stri
   ];
 };
 
+const remainingShare = ({ betterLeader: found }: RunResult): number => found!.latencyMs / found!.insteadOfMs;
+
 /** A sweep over leaders shows the alternatives itself. Of several clusters, the one that would gain the most is named. */
 function poorLeader(runs: readonly RunResult[], advises: boolean): string[] {
   const led = runs.filter((run) => run.betterLeader && hasLeader(run) && !Object.hasOwn(run.varied ?? {}, "leader"));
-  const share = ({ betterLeader: found }: RunResult): number => found!.latencyMs / found!.insteadOfMs;
-  const [run] = led.toSorted((a, b) => share(a) - share(b));
+  const [run] = led.toSorted((a, b) => remainingShare(a) - remainingShare(b));
   if (run === undefined) return [];
   const { site, latencyMs, insteadOfMs } = run.betterLeader!;
   const size = runs.some(({ replicas }) => replicas !== run.replicas) ? ` of ${run.replicas} replicas` : "";

@@ -31,28 +31,30 @@ test("a campaign begins each seed with short walks, and the other modes have non
   expect(limitsOf({ mode: "steps" }, 1)).toEqual([{ mode: "steps" }]);
 });
 
-test("messages are duplicated, overtaken and lost only where the protocol's model allows it", simulation, () => {
-  const faultsWith = (excludes) => {
-    const steps = walksOf(changed(synod, { excludes }), 60).flatMap(({ walk }) => walk.steps);
-    return {
-      duplicated: steps.some(({ again }) => again),
-      overtaken: steps.some(({ place }) => place > 0),
-      dropped: steps.some(({ type }) => type === "loss"),
-    };
+const faultsWith = (excludes) => {
+  const steps = walksOf(changed(synod, { excludes }), 60).flatMap(({ walk }) => walk.steps);
+  return {
+    duplicated: steps.some(({ again }) => again),
+    overtaken: steps.some(({ place }) => place > 0),
+    dropped: steps.some(({ type }) => type === "loss"),
   };
+};
+
+test("messages are duplicated, overtaken and lost only where the protocol's model allows it", simulation, () => {
   // A message that may be overtaken need not be dropped, because it can wait until the walk ends.
   expect(faultsWith([])).toEqual({ duplicated: true, overtaken: true, dropped: false });
   expect(faultsWith(["reorder"])).toEqual({ duplicated: true, overtaken: false, dropped: true });
   expect(faultsWith(["reorder", "loss", "duplicate"])).toEqual({ duplicated: false, overtaken: false, dropped: false });
 });
 
+const featuresOf = (subject) => {
+  const walks = walksOf(subject, 200).map(({ walk }) => walk);
+  const has = (type) => walks.some(({ steps }) => steps.some((step) => step.type === type));
+  const reads = walks.some(({ readBy }) => readBy !== "log");
+  return [has("change"), has("transfer"), reads];
+};
+
 test("they meet a protocol's other abilities, and no ability that it lacks", simulation, async () => {
-  const featuresOf = (subject) => {
-    const walks = walksOf(subject, 200).map(({ walk }) => walk);
-    const has = (type) => walks.some(({ steps }) => steps.some((step) => step.type === type));
-    const reads = walks.some(({ readBy }) => readBy !== "log");
-    return [has("change"), has("transfer"), reads];
-  };
   expect(featuresOf(await loadSubject({ protocol: "raft" }))).toEqual([true, true, true]);
   expect(featuresOf(synod)).toEqual([false, false, false]);
 });

@@ -80,7 +80,9 @@ test("a sweep has a small table for each measure, with a column for each value",
   const [{ setting, key }] = sectionsOf(sweepOf(2, { conflict: [0, 0.02] }));
   const latex = latexOf(compactTables(setting, key)[0], "x", ["Title"]);
   expect(latex).toMatch(/^\\begin\{table\}/);
-  expect(latex).toContain("conflict rate & 0~\\% & 2~\\% \\\\\n\\midrule\nProtocol 0 (tolerates 1 failure) & 12,345 & 12,345 \\\\\n");
+  expect(latex).toContain(
+    "conflict rate & 0~\\% & 2~\\% \\\\\n\\midrule\nProtocol 0 (tolerates 1 failure) & 12,345 & 12,345 \\\\\n",
+  );
 });
 
 test("a large table is divided, and keeps each cell once and each row's name in every part", () => {

@@ -12,8 +12,9 @@ const without = (...checks: (keyof RunResult["checks"])[]): Partial<RunResult> =
 const cells = (line: string | undefined): string[] => line!.split(/ {2,}/);
 const linesOf = (...runs: RunResult[]): string[] => summary(runs).split("\n");
 
+const listsIn = (text: string) => text.split("\n\n").filter((part) => part.startsWith("  throughput"));
+
 test("one protocol also gets the list of its main figures, in a paragraph after the table", () => {
-  const listsIn = (text: string) => text.split("\n\n").filter((part) => part.startsWith("  throughput"));
   const text = summary([run(0)]);
   expect(listsIn(text)).toEqual([
     expect.stringMatching(/^ +throughput +12,345 ops\/s\n .*latency .* p50 75.0 ms .*\n +fast path +81.0 %$/),
