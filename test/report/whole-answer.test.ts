@@ -60,7 +60,7 @@ test("a pair can be level at one point, and too close to call at another", () =>
   const result = decidedBy("throughput", runs);
   const { sentences } = partOf({ ...result, sweep: { ...result.sweep, versus: [run(0).protocol, run(1).protocol] } });
   expect(sentences[0].pair.orders.map(({ order }) => order)).toEqual(["level", "close"]);
-  expect(sentences[0].text).toBe("Protocol A is level with Protocol B (within 2 %) at 0 % conflicts.");
+  expect(sentences[0].text).toBe("The throughput of Protocol A is level with that of Protocol B at 0 % conflicts.");
 });
 
 test("a pair that is decided nowhere gets no sentence", () => {
@@ -73,8 +73,10 @@ test("among values without an order, the pair has the margins of all, and the la
     [100, rival].map((throughputOpsPerSec, id) => run(id, { throughputOpsPerSec, varied: { leader } })),
   );
   const [first, ...others] = partOf(decidedBy("throughput", runs)).sentences;
-  expect(first.text).toMatch(/^Protocol B is ahead of Protocol A \(2 to 4 times as much\)/);
-  expect(others.map(({ text }) => text)).toEqual(["The throughput lies between 100 ops/s and 400 ops/s."]);
+  expect(first.text).toMatch(/^The throughput of Protocol B is 2 to 4 times as high as that of Protocol A/);
+  expect(others.map(({ text }) => text)).toEqual([
+    "The throughput lies between 100 ops/s (Protocol A) and 400 ops/s (Protocol B).",
+  ]);
 });
 
 test("scenarios keep the order of their plan", () => {

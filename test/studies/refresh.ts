@@ -1,7 +1,7 @@
 /**
- * Runs the commands of the pages in docs/studies, and rewrites the tables and images that come from them:
+ * Runs the commands of the README and the manual, and rewrites the tables and images that come from them:
  *
- *     npx node test/studies/refresh.ts [PAGE …] [--keep]
+ *     npx node test/studies/refresh.ts [PAGE …] [--keep] [--live]
  *
  * A comment in a page marks each of these, and refers to the last block of commands above it:
  *
@@ -9,24 +9,26 @@
  *   published figure in back quotes, or with a kind of read if that varies. A sweep has a column for each point. A row whose
  *   label ends in "closed form" gets the values of closed-forms.ts. A cell with "–" stays as it is.
  * - `<!-- plot: NAME -->` precedes an image, which becomes a copy of that plot. With `NAME over closed form`, that form is
- *   drawn under its lines.
+ *   drawn under its lines. With `NAME of COMMAND`, the plot is that of a command which the page does not show.
  *
- * Results go to results/studies, and `--keep` reuses those that are there. Numbers in sentences are not rewritten, so
- * read the diff.
+ * Results go to results/studies, and `--keep` reuses those that are there. A live run depends on its machine, so its result is
+ * stored in test/studies/live, and only `--live` measures it again. Numbers in sentences are not rewritten, so read the diff.
  */
-import { spawnSync } from "node:child_process";
-import { copyFileSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { execFileSync, spawnSync } from "node:child_process";
+import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { isDeepStrictEqual, parseArgs } from "node:util";
 import { planIn } from "../../src/bench/sweep/folder.ts";
 import { toSvg } from "../../src/report/figures/draw.ts";
 import type { RunResult } from "../../src/bench/result/result.ts";
-import { commandsOf, root } from "../docs/markdown.ts";
+import { commandsOf, pages, root } from "../docs/markdown.ts";
 import { predictionOf } from "./closed-forms.ts";
 import { agreementTable, sweepTable } from "./tables.ts";
 
-const studies = join(root, "docs/studies");
-const { values, positionals } = parseArgs({ options: { keep: { type: "boolean" } }, allowPositionals: true });
+const { values, positionals } = parseArgs({
+  options: { keep: { type: "boolean" }, live: { type: "boolean" } },
+  allowPositionals: true,
+});
 
 const paxbench = (words: readonly string[]): void => {
   console.log(`paxbench ${words.join(" ")}`);
@@ -39,10 +41,17 @@ const paxbench = (words: readonly string[]): void => {
 
 /** Runs a command, and returns its result folder. */
 const resultOf = (words: readonly string[]): string => {
-  const folder = join(root, "results/studies", words.join("_").replaceAll(/[^\w.,=-]/g, ""));
+  const name = words.join("_").replaceAll(/[^\w.,=-]/g, "");
+  const [folder, stored] = [join(root, "results/studies", name), join(root, "test/studies/live", `${name}.tar.gz`)];
   if (values.keep === true && existsSync(folder)) return folder;
   rmSync(folder, { recursive: true, force: true });
+  if (existsSync(stored) && values.live !== true) {
+    mkdirSync(folder, { recursive: true });
+    execFileSync("tar", ["-xzf", stored, "-C", folder]);
+    return folder;
+  }
   paxbench([...words, "--out", folder, ...(words[0] === "reproduce" ? [] : ["--no-report"])]);
+  if (existsSync(stored)) execFileSync("tar", ["-czf", stored, "-C", folder, "result.json", "histograms"]);
   return folder;
 };
 
@@ -87,8 +96,10 @@ const overClosedForm = (file: string, name: string, predicted: Iterable<RunResul
 };
 
 /** `text` begins with a block of commands: its last one measures, unless a `report` follows. */
-const refreshed = async (text: string): Promise<string> => {
-  if (!/<!-- (?:table|plot): /.test(text)) return text;
+const refreshed = async (text: string, images: string): Promise<string> => {
+  for (const [, name, command, image] of text.matchAll(/<!-- plot: (\S+) of (.+) -->\n!\[.*\]\((.+)\)/g))
+    copyFileSync(join(plotsOf(resultOf(command.split(" ")), []), `${name}.svg`), join(images, image));
+  if (!/<!-- (?:table|plot): \S+(?: over closed form)? -->/.test(text)) return text;
   const commands = commandsOf({ path: "", text }).map((words) => words.slice(2));
   const report = commands.at(-1)![0] === "report" ? commands.pop()! : [];
   const result = resultOf(commands.at(-1)!);
@@ -98,7 +109,7 @@ const refreshed = async (text: string): Promise<string> => {
   let plots: string | undefined;
   for (const [, name, over, image] of text.matchAll(/<!-- plot: (\S+)( over closed form)? -->\n!\[.*\]\((.+)\)/g)) {
     plots ??= plotsOf(result, report.slice(1));
-    const [plot, target] = [join(plots, name!), join(studies, image!)];
+    const [plot, target] = [join(plots, name!), join(images, image!)];
     if (over === undefined) copyFileSync(`${plot}.svg`, target);
     else writeFileSync(target, await overClosedForm(`${plot}.vl.json`, name!, predicted.values()));
   }
@@ -109,9 +120,9 @@ const refreshed = async (text: string): Promise<string> => {
   );
 };
 
-for (const page of positionals.length > 0 ? positionals : readdirSync(studies)) {
-  const file = join(studies, page);
+for (const page of positionals.length > 0 ? positionals : pages.map(({ path }) => path)) {
+  const file = join(root, page);
   const parts = readFileSync(file, "utf8").split(/^(?=```sh$)/m);
-  for (const [index, part] of parts.entries()) parts[index] = await refreshed(part);
+  for (const [index, part] of parts.entries()) parts[index] = await refreshed(part, dirname(file));
   writeFileSync(file, parts.join(""));
 }

@@ -45,10 +45,12 @@ export const termsOf = (plan: Plan, run: PlannedRun, { recorder, replicasReporte
   }),
 });
 
-/** By default the leader is at the first site, however poor a place that is. */
+/** By default the leader is at the first site, however poor a place that is. The estimate assumes majorities, and no faults. */
 const betterLeaderOf = (plan: Plan, protocol: SubjectUse): Pick<Terms, "betterLeader"> => {
   const isDefault = plan.typed.leader === runDefaults.leader && plan.topology !== null && layoutOf(plan).ranges === 1;
-  const found = isDefault ? betterLeader(spreadOf(plan, protocol)) : null;
+  const spread = isDefault && plan.scenario === null ? spreadOf(plan, protocol) : null;
+  const minority = spread && Math.floor((spread.replicas - 1) / 2);
+  const found = spread && (protocol.toleratedFailures ?? minority) === minority ? betterLeader(spread) : null;
   if (found === null) return {};
   const [latencyMs, insteadOfMs] = [Math.round(found.best) / 1000, Math.round(found.given) / 1000];
   return { betterLeader: { site: plan.sites[found.replica]!, latencyMs, insteadOfMs } };

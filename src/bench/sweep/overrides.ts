@@ -17,7 +17,7 @@ import {
 import { siteList } from "../plan/sites.ts";
 import { timerValueOf } from "../plan/timers.ts";
 import { lacksSites } from "../plan/topology.ts";
-import { definitionIn, type Asked, type PlanFile } from "./plan-file.ts";
+import { definitionIn, hasValue, type Asked, type PlanFile } from "./plan-file.ts";
 import type { Axis, PointFlags } from "./vary.ts";
 
 /** The command line of a sweep. */
@@ -87,16 +87,25 @@ export const movedTo = (lists: readonly string[] | undefined, file: PlanFile): P
 /** Gives a point the duration that the plan has for it. In real time, that would take far longer than the user expects. */
 export const lengthened = (point: PointFlags, { longer }: PlanFile): PointFlags => {
   const { flags, texts } = point;
-  const found = longer.find(({ at }) => Object.entries(at).every(([key, values]) => values.includes(texts[key]!)));
+  const found = longer.find(({ at }) => Object.entries(at).every(([key, values]) => hasValue(values, texts[key])));
   return found && flags.transport === "sim" ? { ...point, flags: { ...flags, duration: found.duration } } : point;
 };
 
+const isKept = (setting: string, { set }: RunFlags): boolean =>
+  set.includes(setting) && set.every((other) => other === setting || keyOf(other) !== keyOf(setting));
+
 /** Keeps the titles of those aliases that still have the protocol and the settings that the plan gives them. */
-export const withTrueTitles = ({ titles = {}, ...rest }: Asked, { run }: PlanFile, flags: RunFlags): Asked => {
-  const kept = Object.entries(titles).filter(
-    ([alias]) =>
-      flags.protocol.flatMap((list) => parseList(list)).includes(definitionIn(run.protocol, alias)!) &&
-      (run.set ?? []).every((setting) => !setting.startsWith(`${alias}.`) || flags.set.includes(setting)),
+export const withTrueTitles = (
+  { titles = {}, ...rest }: Asked,
+  { run }: PlanFile,
+  points: readonly RunFlags[],
+): Asked => {
+  const kept = Object.entries(titles).filter(([alias]) =>
+    points.every(
+      (flags) =>
+        flags.protocol.flatMap((list) => parseList(list)).includes(definitionIn(run.protocol, alias)!) &&
+        (run.set ?? []).every((setting) => !setting.startsWith(`${alias}.`) || isKept(setting, flags)),
+    ),
   );
   return kept.length === 0 ? rest : { ...rest, titles: Object.fromEntries(kept) };
 };

@@ -91,6 +91,12 @@ export const runFields = fields({
 export const definitionIn = (protocols: readonly string[] = [], alias: string): string | undefined =>
   protocols.find((item) => item.startsWith(`${alias}=`));
 
+const numberIn = (text: string): number => (text.endsWith("%") ? Number(text.slice(0, -1)) / 100 : Number(text));
+
+/** Returns whether a list has this value, which it may spell differently, as 50% for 0.5. */
+export const hasValue = (values: readonly string[] = [], text = ""): boolean =>
+  values.some((one) => one === text || numberIn(one) === numberIn(text));
+
 const text = z.string(said("allowed: a text")).overwrite(onOneLine);
 const measures = decidingMetrics.map(({ name }) => name);
 const aTime = said("allowed: a time above zero, such as 10ms");
@@ -118,10 +124,16 @@ const shape = fields({
     })
     .default([]),
 })
-  .refine(({ longer, vary: varied }) => longer.every(({ at }) => Object.keys(at).every((key) => key in varied)), {
-    path: ["longer"],
-    error: "allowed in at: the keys of vary",
-  })
+  .refine(
+    ({ longer, vary: varied }) =>
+      longer.every(({ at }) =>
+        Object.entries(at).every(([key, values]) => values.every((one) => hasValue(varied[key], one))),
+      ),
+    {
+      path: ["longer"],
+      error: "allowed in at: the keys of vary, with values that it has",
+    },
+  )
   .refine(
     ({ titles = {}, run }) => Object.keys(titles).every((alias) => definitionIn(run.protocol, alias) !== undefined),
     {
@@ -129,6 +141,10 @@ const shape = fields({
       error: "allowed: titles for the aliases in run.protocol",
     },
   )
+  .refine(({ titles = {} }) => new Set(Object.values(titles)).size === Object.keys(titles).length, {
+    path: ["titles"],
+    error: "allowed: a different title for each alias",
+  })
   .refine((plan) => plan.latencyBound === undefined || Object.keys(plan.vary)[0] === "clients", {
     path: ["latencyBound"],
     error: "allowed if clients is the first key of vary",

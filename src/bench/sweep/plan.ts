@@ -169,7 +169,11 @@ const sweepWith = async (given: SweepFlags, loaded: PlanFile | null, cwd: string
   const asked =
     file &&
     withPair(
-      withTrueTitles(askedOf(file, axes, points), file, points[0]!.plan.typed),
+      withTrueTitles(
+        askedOf(file, axes, points),
+        file,
+        points.map(({ plan }) => plan.typed),
+      ),
       file,
       points[0]!.plan,
       typedKeys.includes("protocol"),

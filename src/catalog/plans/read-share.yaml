@@ -16,3 +16,6 @@ run:
 vary:
   reads: [0, 0.5, 0.75, 0.9, 0.95, 1]
   read-by: [log, index, lease, quorum, local]
+# Without reads, all kinds are level, and showing that takes more requests.
+longer:
+  - { at: { reads: 0 }, duration: 6s }

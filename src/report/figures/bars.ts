@@ -10,12 +10,15 @@ import { hasStopped } from "../findings/rank.ts";
 import { formatOf, phrase } from "../findings/words.ts";
 import { distinct, median } from "../list.ts";
 import { bytesMeasure, type Measure, messagesMeasure } from "../series/measures.ts";
+import { mirrorNote } from "../series/mirror.ts";
 import type { Setting } from "../series/setting.ts";
 import { valueNamed } from "../series/spoken.ts";
 import { titleOf } from "../series/sweep-points.ts";
+import { advance } from "./font.ts";
 import { hover, words } from "./hover.ts";
-import { boldRatio, nameRows, spoken, wrap } from "./labels.ts";
+import { boldRatio, nameRows, spoken, widestName, wrap } from "./labels.ts";
 import { type Medium, partOf, smallestText } from "./medium.ts";
+import { joined } from "./overlap.ts";
 import { axisTitle, alarm, frame, ink, pooled, seriesColour } from "./theme.ts";
 import { axisOver, rangeOf } from "./value-axis.ts";
 
@@ -27,6 +30,9 @@ interface Panel {
 }
 
 const mostColumns = 3;
+
+/** Up to this many bars stand below each other, where each has the whole width. */
+const mostStacked = 9;
 
 /** Draws a column for each point of a sweep over `key`. A single series has a row for each point instead. */
 export function bars(measure: Measure, key: string | null, setting: Setting, medium: Medium): TopLevelSpec | null {
@@ -59,7 +65,7 @@ export function messages(setting: Setting, medium: Medium): TopLevelSpec | null 
 
 /** The wait of a series that stopped serving would only show the length of the run, so it has no value. */
 function rowsOf({ heading, measure, entries }: Panel) {
-  return entries.flatMap(({ name: series, label = series, runs }) => {
+  return entries.flatMap(({ name: series, label, runs }) => {
     const { values, isLowerBound } = sampleOf(measure, runs);
     const stops = runs.filter((run) => hasStopped({ name: series, runs: [run] })).length;
     const isStopped = stops > 0 && isStall(measure);
@@ -69,7 +75,7 @@ function rowsOf({ heading, measure, entries }: Panel) {
     const exact = isStopped ? value : phrase(value, measure.unit);
     const text = phrase(
       heading === "" ? value : exact,
-      runs.some(hadAccident) && !label.includes(accidentsText(runs)) ? `(${accidentsText(runs)})` : "",
+      runs.some(hadAccident) && !(label ?? series).includes(accidentsText(runs)) ? `(${accidentsText(runs)})` : "",
       stops > 0 && !isStopped ? "(stopped)" : "",
       isStopped && stops < runs.length ? `(${stops} of ${runs.length})` : "",
       limited ? "(not saturated)" : "",
@@ -108,23 +114,46 @@ const overlays = (width: number, bar: ReturnType<typeof barIn>) => [
   },
 ];
 
+/** The px between two panels of a row. */
+const gap = 24;
+
+/** Returns the px that a plot gets if `columns` of them share the page's column with the labels, and with the values at their ends. */
+function barWidth(rows: readonly { label: string; text: string }[], columns: number, { width }: Medium): number {
+  const labels = Math.min(widestName, Math.max(...rows.map(({ label }) => advance(label, smallestText))));
+  const value = boldRatio * Math.min(...rows.map(({ text }) => advance(text, 13)));
+  return Math.max(70, Math.round((width + 85 + gap - labels) / columns - gap - value));
+}
+
 /** Puts `across` panels in a row, if so many fit. Narrow ones have no axis, since each bar has its value. */
-function drawn(title: string, panels: Panel[], across: number, setting: Setting, medium: Medium) {
-  const columns = medium.paper ? 1 : Math.ceil(across / Math.ceil(across / mostColumns));
-  const hasAxis = columns <= 2;
-  const all = panels.map((panel) => ({ ...panel, rows: rowsOf(panel) }));
-  const rows = all.flatMap((panel) => panel.rows);
+function drawn(title: string, panels: Panel[], across: number, whole: Setting, medium: Medium) {
+  const each = panels.flatMap((panel, index) => rowsOf(panel).map((row) => ({ ...row, index })));
+  const {
+    points,
+    series,
+    setting,
+    notes: shared,
+  } = joined(each, whole, ({ index, text, elected, repeats }) => [
+    `${index} ${text} ${elected}`,
+    ...repeats.map(Math.log),
+  ]);
+  const rows = points.map((row) => ({ ...row, label: row.label ?? row.series }));
   if (rows.length === 0) return null;
+  const all = panels.map((panel, index) => ({ ...panel, rows: rows.filter((row) => row.index === index) }));
   const labels = distinct(rows.map(({ label }) => label));
+  const isStacked = medium.paper || labels.length * all.length <= mostStacked;
+  const columns = isStacked ? 1 : Math.ceil(across / Math.ceil(across / mostColumns));
+  const hasAxis = columns <= 2;
   const { y, height } = nameRows(labels, medium, Math.ceil(all.length / columns));
   const bar = barIn(height.step);
-  const width = columns === 1 ? medium.width - (medium.paper ? 60 : 150) : hasAxis ? 150 : 85;
+  const width = medium.paper ? medium.width - 60 : barWidth(rows, columns, medium);
   const { shown, parts } = partOf(all, labels.length * height.step + 35, medium);
-  const color = { ...seriesColour(setting.series), legend: null };
+  const color = { ...seriesColour(series), legend: null };
   const concat = shown.map(({ heading, measure, rows: values }, index) => {
     const ends = all.flatMap((panel) => (panel.measure === measure ? panel.rows.map(({ max }) => max) : []));
     const name = axisTitle(measure, setting);
-    const x = axisOver("median", name, rangeOf(ends, Infinity), measure.share ? "~%" : ",~r");
+    // Without an axis, the longest bar fills its plot.
+    const range = hasAxis ? rangeOf(ends, Infinity) : { logarithmic: false, ticks: [0, Math.max(...ends) || 1] };
+    const x = axisOver("median", name, range, measure.share ? "~%" : ",~r");
     const isRepeatedBelow = shown[index + columns]?.measure === measure;
     const tip = hover(words(heading || measure.title.toLowerCase()), "trim(datum.exact + ' ' + datum.elected)");
     return {
@@ -155,10 +184,12 @@ function drawn(title: string, panels: Panel[], across: number, setting: Setting,
     ...(rows.some(({ isStopped }) => isStopped)
       ? ["A protocol that stopped did not serve again while the fault lasted."]
       : []),
+    ...shared,
   ];
   const framed = frame(isRepeated && !medium.paper ? `${title}: median, and every run` : title, setting, medium, {
+    key: mirrorNote(panels[0]!.measure, setting.runs),
     notes,
     parts,
   });
-  return { ...framed, columns, spacing: { row: 12, column: hasAxis ? 30 : 10 }, concat } as TopLevelSpec;
+  return { ...framed, columns, spacing: { row: 12, column: gap }, concat } as TopLevelSpec;
 }

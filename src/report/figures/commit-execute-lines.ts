@@ -11,7 +11,7 @@ import { layoutOf, panels } from "./panels.ts";
 import { anyLatency, axisTitle, twoKinds, frame, pooled } from "./theme.ts";
 import { withGaps } from "../series/plotted.ts";
 import { latencyOf } from "../../bench/result/metric.ts";
-import { axisOver, numericAxis, rangeOf } from "./value-axis.ts";
+import { axisOver, logarithmicOver, numericAxis, rangeOf } from "./value-axis.ts";
 
 const kinds = ["commit", "execute"] as const;
 export const quantiles = [
@@ -39,7 +39,10 @@ export function commitExecuteLines(key: string, setting: Setting, medium: Medium
     series.map(({ label, style }) => ({ label, symbol: style.shape })),
     medium,
   );
-  const range = rangeOf(points.map((point) => point.median));
+  const range = rangeOf(
+    points.map((point) => point.median),
+    logarithmicOver(key, xs, setting.runs),
+  );
   const names = quantiles.map(({ name }) => name);
   const axis = axisOver("median", axisTitle(anyLatency, setting), range);
   const tip = hover(sweptPosition(key, setting), `datum.kind + ' ' + ${spreadText("median", "low", "high", "ms")}`);

@@ -37,10 +37,13 @@ export function lookUp(values: readonly unknown[], results: readonly unknown[]):
   return `${JSON.stringify(results)}[indexof(${JSON.stringify(values)}, datum.value)]`;
 }
 
+/** On screen, the name of a row is broken into lines of this many px. */
+export const widestName = 200;
+
 /** Returns the vertical axis and the height of each of `charts` stacked charts with a horizontal bar for each label. */
 export function nameRows(labels: readonly string[], medium: Medium, charts = 1) {
   const { paper } = medium;
-  const texts = labels.map((label) => wrap(label, paper ? 120 : 300));
+  const texts = labels.map((label) => wrap(label, paper ? 120 : widestName));
   const axis = {
     title: null,
     domain: false,

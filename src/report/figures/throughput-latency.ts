@@ -5,19 +5,21 @@ import { figure, hover, spreadText, sweptPosition } from "./hover.ts";
 import { distinct } from "../list.ts";
 import { keysIn, thinned } from "../series/excerpt.ts";
 import { p99Measure, throughputMeasure } from "../series/measures.ts";
+import { mirrorNote } from "../series/mirror.ts";
 import type { Setting } from "../series/setting.ts";
 import { panelsOf, sweepPoints, titleOf, valuesIn } from "../series/sweep-points.ts";
 import { number } from "../text.ts";
 import { lineLegend } from "./labels.ts";
-import { boundsLayer, joined, limitedLayer, lineLayer, markLayer } from "./lines.ts";
+import { boundsLayer, limitedLayer, lineLayer, markLayer } from "./lines.ts";
 import type { Medium } from "./medium.ts";
+import { joined, nested } from "./overlap.ts";
 import { layoutOf, panels } from "./panels.ts";
-import { boundsNote } from "./sweep-lines.ts";
+import { boundsNote, marksOf } from "./sweep-lines.ts";
 import { anyLatency, axisTitle, frame, pooled } from "./theme.ts";
 import { withGaps } from "../series/plotted.ts";
 import { latencyOf } from "../../bench/result/metric.ts";
 import { quantiles } from "./commit-execute-lines.ts";
-import { axisOver, rangeOver } from "./value-axis.ts";
+import { axisOver, fractionOf, rangeOver } from "./value-axis.ts";
 
 /** If saturation multiplies the latency by more than this, a linear axis would hide the latencies before it. */
 const wideLatencies = 15;
@@ -53,17 +55,31 @@ export function throughputLatency(axis: string, whole: Setting, medium: Medium):
       };
     }),
   );
-  const { points, series, setting, notes: shared } = joined(all, withGaps(few, p99Measure.of));
+  // A logarithmic axis would shrink the differences at saturation, which this figure is about.
+  const across = rangeOver(
+    all.map(({ quantile, throughput, to }) => [quantile, throughput, to]),
+    Infinity,
+  );
+  const latencies = all.map(({ quantile, latency, low, high }) => [quantile, latency, low, high] as const);
+  const up = rangeOver(latencies, wideLatencies);
+  const placeOf = ({ quantile, throughput, latency }: (typeof all)[number]): number[] => [
+    fractionOf(across, throughput, quantile),
+    fractionOf(up, latency, quantile),
+  ];
+  const {
+    points,
+    series,
+    setting,
+    notes: shared,
+  } = joined(all, withGaps(few, p99Measure.of), (point) => [
+    ...placeOf(point),
+    ...[point.low, point.high].map((value) => fractionOf(up, value, point.quantile)),
+    ...[point.from, point.to].map((value) => fractionOf(across, value, point.quantile)),
+    marksOf(point),
+  ]);
   const steps = distinct(points.map((point) => point.load));
   if (steps.length < 2) return null;
   const legend = lineLegend(series, medium);
-  // A logarithmic axis would shrink the differences at saturation, which this figure is about.
-  const across = rangeOver(
-    points.map(({ quantile, throughput, to }) => [quantile, throughput, to]),
-    Infinity,
-  );
-  const latencies = points.map(({ quantile, latency, low, high }) => [quantile, latency, low, high] as const);
-  const up = rangeOver(latencies, wideLatencies);
   const x = axisOver("throughput", axisTitle(throughputMeasure, setting), across);
   const value = `${figure("throughput")} + ' ops/s, ' + ${spreadText("latency", "low", "high", "ms")}`;
   const names = panelsOf(throughputs).flatMap((panel) => quantiles.map(({ name }) => headingOf(panel, name)));
@@ -75,7 +91,7 @@ export function throughputLatency(axis: string, whole: Setting, medium: Medium):
     ...layoutOf(names.length, medium),
     y: axisOver("latency", axisTitle(anyLatency, setting), up),
   };
-  const { body, parts } = panels(points, grid, medium, (y) => ({
+  const { body, parts } = panels(nested(points, placeOf), grid, medium, (y) => ({
     encoding: { x, y },
     layer: [
       lineLayer(series, legend, { order: { field: "load", type: "quantitative" } }),
@@ -88,7 +104,10 @@ export function throughputLatency(axis: string, whole: Setting, medium: Medium):
   const loads = `${number(Math.min(...steps))} to ${number(Math.max(...steps))} ${titleOf(key, setting.runs)}`;
   const notes = [...boundsNote(Math.max(...points.map(({ runs }) => runs))), ...shared];
   const title = `${pooled("Response latency", setting)} over throughput: ${loads}`;
-  return { ...body, ...frame(title, setting, medium, { notes, parts }) };
+  return {
+    ...body,
+    ...frame(title, setting, medium, { key: mirrorNote(throughputMeasure, setting.runs), notes, parts }),
+  };
 }
 
 const headingOf = (panel: string, quantile: string): string => (panel === "" ? quantile : `${panel}: ${quantile}`);

@@ -120,6 +120,12 @@ export function scaleOf(
   return xs[1]! - low < (high - low) / crowdedFrom && xs[1]! < high / 2 ? "square-root" : "linear";
 }
 
+/** Returns the ratio above which an axis of values over this key is logarithmic. Over a time, it follows the key's axis. */
+export function logarithmicOver(key: string, xs: readonly number[], runs: readonly RunResult[]): number {
+  if (timeNamed(key, runs) === null) return logarithmicFrom;
+  return scaleOf(key, xs, runs) === "logarithmic" ? 0 : Infinity;
+}
+
 /** These keys have their units in their titles, which an axis puts into brackets. */
 const keyTitles: Readonly<Record<string, string>> = {
   rate: "offered load (ops/s)",

@@ -140,7 +140,7 @@ export function sentencesOn(
   const isOrdered = isNumeric(last.point);
   const sides = sidesOf(metric, axis, versus, isOrdered);
   const pair = sides && pairOrder(sides, axis);
-  const onPair = pair ? aboutPair(pair) : [];
+  const onPair = pair ? aboutPair(metric, pair) : [];
   if (axis.every(({ doubt }) => doubt !== null)) return onPair.length > 0 ? onPair : aboutPoint(metric, last);
   // Among values without an order, the last is only the one that was typed last.
   const addsWinner =

@@ -8,7 +8,7 @@ import type { AnswerTable } from "../tables/answer.ts";
 import { duration, number } from "../text.ts";
 import { isBaseline } from "../verdict.ts";
 import type { Alert } from "./alerts.ts";
-import { keyOfMarks, markOf } from "./marks.ts";
+import { captionOfMarks, keyOfMarks, markOf, marks } from "./marks.ts";
 import { byPanel, type Point, pointsOf, seriesAt } from "./points.ts";
 import { standings } from "./rank.ts";
 import { doubtFor } from "./reasons.ts";
@@ -59,13 +59,13 @@ function tableOf({ all, lacking, ...point }: Panel, bound: string): AnswerTable 
   const reference = all.find(({ name, relativeTo }) => name === relativeTo)!;
   const isKnown = all.every(({ reachedBound }) => reachedBound);
   const [standing] = isKnown ? standings(throughputMeasure, [{ ...point, entries: all }]) : [];
-  const rows = all
-    .toSorted((a, b) => b.opsPerSec - a.opsPerSec)
-    .map((one) => [
-      one.name,
-      (standing ? markOf(one.name, standing) : "") + rateOf(one),
-      one.reachedBound && reference.reachedBound ? estimateOf(one) : "–",
-    ]);
+  const sorted = all.toSorted((a, b) => b.opsPerSec - a.opsPerSec);
+  const ranked = standing?.doubt === null ? [standing] : [];
+  const rows = sorted.map((one) => [
+    one.name,
+    (standing ? markOf(one.name, standing) : "") + rateOf(one),
+    one.reachedBound && reference.reachedBound ? estimateOf(one) : "–",
+  ]);
   const interval = all.some((one) => one !== reference && one.lead.interval) ? " [95 % interval]" : "";
   const title = [`Capacity at ${bound}`, point.settings && `with ${point.settings}`, "interpolated between loads"];
   return {
@@ -75,7 +75,9 @@ function tableOf({ all, lacking, ...point }: Panel, bound: string): AnswerTable 
       ...rows,
       ...lacking.map(({ name }) => [name, "–", "–"]),
     ],
-    notes: standing?.doubt === null ? keyOfMarks([standing]) : [],
+    notes: keyOfMarks(ranked),
+    caption: captionOfMarks(ranked),
+    best: sorted.map(({ name }) => (standing && markOf(name, standing) === marks.best ? [1] : [])),
   };
 }
 

@@ -1,4 +1,5 @@
 /** The marks before the cells of a ranked table. Each has the same meaning in all tables. */
+import type { RunResult } from "../../bench/result/result.ts";
 import { distinct } from "../list.ts";
 import { tooClose } from "../series/names.ts";
 import { runsAt } from "./points.ts";
@@ -17,6 +18,26 @@ export function markOf(name: string, standing: Standing): string {
 
 const reasonsIn = (standing: Standing) => standing.best.flatMap((one) => whyUndecided(standing, one) ?? []);
 
+/** Explains the marks in a paper, where the best values are bold, and a reader has no use for advice. */
+export function captionOfMarks(columns: readonly Standing[]): string[] {
+  const runs = runsAt(columns.map(({ point }) => point));
+  const isRanked = columns.some(({ best }) => best.length > 0);
+  const doubts = distinct(columns.flatMap(({ doubt }) => doubt?.verdict ?? []));
+  return [
+    ...(isRanked ? ["Bold values are the best of their column, or level with it"] : []),
+    ...(columns.flatMap(reasonsIn).length > 0
+      ? [`${marks.undecided} marks a value that is ${tooClose} against the best`]
+      : []),
+    ...flawNotes(columns, runs),
+    ...doubts.map((verdict) => `${isRanked ? "Columns without a bold value" : "All columns"}: ${verdict}`),
+  ];
+}
+
+const flawNotes = (columns: readonly Standing[], runs: readonly RunResult[]): string[] =>
+  distinct(columns.flatMap(({ flawed }) => flawed.map(({ flaw }) => flaw!))).map(
+    (flaw) => `${marks.flawed} ${doubtFor(flaw, runs).verdict}`,
+  );
+
 /** Explains the marks of these columns. A sentence gives the reasons for the standing that is `said`. */
 export function keyOfMarks(columns: readonly Standing[], said?: Standing): string[] {
   const runs = runsAt(columns.map(({ point }) => point));
@@ -27,13 +48,12 @@ export function keyOfMarks(columns: readonly Standing[], said?: Standing): strin
     .map((one) => doubtFor(one, runs))
     .map((doubt) => (["noise", "moment"].includes(doubt.reason) ? doubt.remedy : doubtText(doubt)));
   const undecided = `${marks.undecided} ${tooClose} against the best`;
-  const flaws = distinct(columns.flatMap(({ flawed }) => flawed.map(({ flaw }) => flaw!)));
   const doubts = columns.flatMap(({ doubt }) => (doubt && !known.includes(doubt.reason) ? doubtText(doubt) : []));
   const isRanked = columns.some(({ best }) => best.length > 0);
   return [
     ...(isRanked ? [bestNote] : []),
     ...(reasons.length > 0 ? [undecided + (why.length > 0 ? `: ${why.join(". Elsewhere: ")}` : "")] : []),
-    ...flaws.map((flaw) => `${marks.flawed} ${doubtFor(flaw, runs).verdict}`),
+    ...flawNotes(columns, runs),
     ...distinct(doubts).map((doubt) => `${isRanked ? `columns without ${marks.best}` : "all columns"}: ${doubt}`),
   ];
 }

@@ -12,8 +12,7 @@ export const scenarioLines = (runs: readonly RunResult[]): [name: string, line: 
   [...Map.groupBy(runs, ({ scenario }) => scenario)].flatMap(([name, [first]]) => {
     if (!name) return [];
     if (first!.steps === undefined && scenarioNames().includes(name)) return [[name, scenarioSummary(name)]];
-    if (first!.steps === undefined && name.startsWith(downPrefix))
-      return [[name, regionDown(name.slice(downPrefix.length), []).summary!]];
+    if (name.startsWith(downPrefix)) return [[name, regionDown(name.slice(downPrefix.length), []).summary!]];
     const steps = (first!.faults?.events ?? []).map(
       ({ atMs, fault }) => `at ${duration(atMs)} ${faultInWords(fault, (replica) => `replica ${replica}`)}`,
     );

@@ -1,5 +1,6 @@
 /** Puts a standing or the order of a pair into words, and decides nothing. */
 import { isStall } from "../../bench/result/metric.ts";
+import { distinct } from "../list.ts";
 import { valuesNamed } from "../series/spoken.ts";
 import type { Finding } from "./finding.ts";
 import type { Metric } from "./metrics.ts";
@@ -70,10 +71,10 @@ function marginText(ratio: number, next: readonly Contender[]): string {
 }
 
 /**
- * Says where along the axis the first side of a pair is ahead of the second, behind or level, and by how much. The table shows the
+ * Says where along the axis the first side of a pair has a lower or a higher value than the second, and by how much. The table shows the
  * points at which that is not known.
  */
-export function aboutPair(pair: PairOrder): Sentence[] {
+export function aboutPair(metric: Metric, pair: PairOrder): Sentence[] {
   const { sides, orders } = pair;
   const axis = orders.map(({ point }) => point);
   // The points of `--refine` lie around a crossing, where a tie is no news.
@@ -82,31 +83,31 @@ export function aboutPair(pair: PairOrder): Sentence[] {
   const decided = orders.filter(({ order }) => said.includes(order));
   if (decided.length === 0) return [];
   const parts = [...Map.groupBy(decided, ({ order }) => order)].map(([order, own], index) => {
-    const rival = index > 0 ? "" : phrase(order === "ahead" ? "of" : order === "level" ? "with" : "", list(sides[1]));
     const points = own.map(({ point }) => point);
     const ratios = own.flatMap((one) => one.ratios);
-    return phrase(order, rival, marginsOf(order, ratios), stretchOf(points, axis));
+    const [margin, link] = comparisonOf(order, ratios);
+    const rival = index === 0 ? `${link} that of ${list(sides[1])}` : order === "level" ? "with it" : "";
+    return phrase(margin, rival, stretchOf(points, axis));
   });
   const clauses = parts.map((part, index) => (index > 0 && index === parts.length - 1 ? `and ${part}` : part));
-  const claim = `${list(sides[0])} ${sides[0].length > 1 ? "are" : "is"} ${clauses.join(", ")}`;
-  return [{ text: `${[capitalized(withPanels(axis)), claim].filter(Boolean).join(", ")}.`, exact: "", pair }];
+  const claim = `${subjectOf(metric)} of ${list(sides[0])} is ${clauses.join(", ")}`;
+  return [{ text: `${capitalized([withPanels(axis), claim].filter(Boolean).join(", "))}.`, exact: "", pair }];
 }
 
-/** A percentage says nothing if one side is zero or nearly so. */
-function marginsOf(order: Order, ratios: readonly number[]): string {
-  if (ratios.some((ratio) => !(ratio >= 0.01 && ratio < Infinity))) return "";
-  const percents = ratios.map((ratio) => 100 * Math.abs(ratio - 1));
-  if (order === "level") return `(within ${Math.max(1, Math.ceil(Math.max(...percents)))} %)`;
-  if (Math.min(...ratios) >= 2) return `(${range(ratios, 0.1)} times as much)`;
-  return `(${range(percents)} % ${ratios[0]! < 1 ? "less" : "more"})`;
+const subjectOf = ({ measure, noun }: Metric): string => phrase(isStall(measure) ? "the longest" : "the", noun);
+
+/** Returns a comparison, and the word that leads from it to the rival. */
+function comparisonOf(order: Order, ratios: readonly number[]): [string, string] {
+  if (order === "level") return ["level", "with"];
+  const direction = ratios[0]! < 1 ? "lower" : "higher";
+  // A percentage says nothing if one side is zero or nearly so.
+  if (ratios.some((ratio) => !(ratio >= 0.01 && ratio < Infinity))) return [direction, "than"];
+  if (Math.min(...ratios) >= 2) return [`${range(ratios, 0.1)} times as high`, "as"];
+  return [`${range(ratios.map((ratio) => 100 * Math.abs(ratio - 1)))} % ${direction}`, "than"];
 }
 
 /** Gives the lowest and the highest value of the series with these names, or with null of all series. */
-export function aboutValues(
-  { measure, noun }: Metric,
-  axis: readonly Standing[],
-  names: readonly string[] | null,
-): Sentence[] {
+export function aboutValues(metric: Metric, axis: readonly Standing[], names: readonly string[] | null): Sentence[] {
   const own = axis.flatMap(({ point, all }) =>
     all.flatMap((one) => (names === null || one.name === names[0] ? { point, one } : [])),
   );
@@ -117,8 +118,11 @@ export function aboutValues(
   // The first and the last point describe a curve only if it has no peak or dip between them.
   const areEnds = names !== null && [low, high].every((value) => ends.some(({ one }) => withUnit(one) === value));
   const placed = ends.map(({ point, one }) => `${withUnit(one)} ${atValues([point], [point])}`).join(", and ");
-  const values = low === high ? `is ${low}` : areEnds ? `is ${placed}` : `lies between ${low} and ${high}`;
-  const subject = phrase(isStall(measure) ? "the longest" : "the", noun, names === null ? "" : `of ${list(names)}`);
+  const having = (value: string): string[] => own.flatMap(({ one }) => (withUnit(one) === value ? one.name : []));
+  const whose = (value: string): string => (names ? value : `${value} (${distinct(having(value)).join(", ")})`);
+  const values =
+    low === high ? `is ${low}` : areEnds ? `is ${placed}` : `lies between ${whose(low)} and ${whose(high)}`;
+  const subject = phrase(subjectOf(metric), names === null ? "" : `of ${list(names)}`);
   const text = [withPanels([own[0]!.point]), `${subject} ${values}`].filter(Boolean).join(", ");
   return [{ text: `${capitalized(text)}.`, exact: "", extremes: [rising[0]!, rising.at(-1)!] }];
 }

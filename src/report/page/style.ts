@@ -114,9 +114,11 @@ body:has(.protocols input:not(:checked)) .all { display: inline; }
 }
 @media print {
   #protocols, .tip, .spot { display: none; }
-  .figures { display: block; }
+  .figures { gap: 0 6mm; }
+  .on-wide { display: none; }
+  .on-narrow { display: block; }
   details::details-content { content-visibility: visible; }
-  figure h3 { font-size: 12px; }
-  figure svg { zoom: .75; }
+  .figures h3 { font-size: 12px; }
+  figcaption { font-size: 10px; }
 }
 `;

@@ -11,15 +11,12 @@ import { toleranceKey, toleranceOf } from "../series/tolerance.ts";
 import { checksThat, failedTitle } from "../verdict.ts";
 import { inLatex } from "./latex.ts";
 
-/** The conditions in a caption should have at most this many characters. */
-const conditionsRoom = 140;
-
 /** Returns the main conditions and the reasons for doubt, in a reader's words. */
 export function inBrief(setting: Setting): string[] {
   const series = namedSeries(setting);
   const doubts = doubtsIn(setting);
   return [
-    capitalized(mainPhrases(setting.runs, conditionsRoom).phrases.join("; ")),
+    capitalized(mainPhrases(setting.runs).join("; ")),
     ...assumptionsOf(setting.runs),
     ...(doubts.length > 0 ? [`Warning: ${doubts.join("; ")}`] : []),
     ...series.flatMap(({ name, runs }) => failures(name, runs)),

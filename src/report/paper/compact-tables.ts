@@ -2,6 +2,7 @@
 import { endingOf } from "../figures/figures.ts";
 import { pooled } from "../figures/theme.ts";
 import { mainMeasures, meanMeasureOf, type Measure, sitePercentilesOf } from "../series/measures.ts";
+import { mirrorNote } from "../series/mirror.ts";
 import { plotted, withoutRefined } from "../series/plotted.ts";
 import { type Setting, suffix, withSpokenNames } from "../series/setting.ts";
 import { panelName, panelsOf, seriesOf, sweepPoints, titleOf, valuesOf, valueText } from "../series/sweep-points.ts";
@@ -11,8 +12,10 @@ import { medianCell, nameCell, plainCell, plainColumn, type Table } from "../tab
 
 const mostRows = 30;
 
+type Compact = Table & { readonly notes: readonly string[] };
+
 /** Returns a table per measure with a column for each value of `key`, or one table of all measures if nothing varies. */
-export function compactTables(whole: Setting, key: string | null): Table[] {
+export function compactTables(whole: Setting, key: string | null): Compact[] {
   const setting = plotted(withoutRefined(withSpokenNames(whole)));
   if (setting === null) return [];
   const shown = [...mainMeasures, ...sitePercentilesOf(setting.runs), meanMeasureOf(setting.runs)].filter((measure) =>
@@ -21,10 +24,11 @@ export function compactTables(whole: Setting, key: string | null): Table[] {
   return key === null ? [mainTable(shown, setting)] : shown.flatMap((measure) => sweptTables(measure, key, setting));
 }
 
-function mainTable(measures: readonly Measure[], setting: Setting): Table {
+function mainTable(measures: readonly Measure[], setting: Setting): Compact {
   return {
     name: `main${suffix(setting)}`,
     title: `Throughput and response latency${setting.runs.length > setting.series.length ? ": medians of the runs" : ""}`,
+    notes: measures.flatMap((measure) => mirrorNote(measure, setting.runs)),
     columns: ["protocol", ...measures.map(headingOf)].map(plainColumn),
     rows: setting.series.map(({ label, runs }) => {
       const results = runs.map(({ result }) => result);
@@ -37,7 +41,7 @@ const headingOf = ({ name, axis, unit, pooled: isPooled }: Measure): string =>
   unit === "ops/s" ? unit : isPooled ? `${name}, ${unit}` : axis;
 
 /** Each panel has a row with its name above its series. Many panels are divided among several tables. */
-function sweptTables(measure: Measure, key: string, setting: Setting): Table[] {
+function sweptTables(measure: Measure, key: string, setting: Setting): Compact[] {
   const points = sweepPoints({ of: (run) => measure.of(withAnswersOnly(run)) }, key, setting);
   const [xs, series] = [valuesOf(points), seriesOf(points, setting)];
   const title = `${measure.title} in ${measure.unit}, by ${titleOf(key, setting.runs)}`;
@@ -54,6 +58,7 @@ function sweptTables(measure: Measure, key: string, setting: Setting): Table[] {
   return [...Map.groupBy(panelsOf(points), (_, index) => Math.floor(index / together)).values()].map((panels) => ({
     name: measure.name + endingOf({ key }) + suffix(setting),
     title: pooled(title, setting, measure) + repeats,
+    notes: mirrorNote(measure, setting.runs),
     columns: [titleOf(key, setting.runs), ...xs.map((x) => valueText(key, x))].map(plainColumn),
     rows: panels.flatMap(rowsOf),
   }));

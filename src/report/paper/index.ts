@@ -68,8 +68,14 @@ export async function renderPaper(
     const name = `best${key === null ? "" : endingOf({ key })}${suffix(setting)}`;
     // The first table gets the plain name, so it must be the one that decides, which has the sentences.
     for (const { table } of (answer?.parts ?? []).toSorted((a, b) => +!a.sentences[0] - +!b.sentences[0]))
-      if (table) addTable({ ...gridOf(table), name, title: "" }, [table.title, ...table.notes, ...about], comments);
-    for (const table of compactTables(setting, key)) addTable(table, [titleOf(table), ...about], comments);
+      if (table)
+        addTable(
+          { ...gridOf(table), name, title: "" },
+          [table.title, ...(table.caption ?? table.notes), ...about],
+          comments,
+        );
+    for (const table of compactTables(setting, key))
+      addTable(table, [titleOf(table), ...table.notes, ...about], comments);
     // These tables have the short names of their CSV files.
     const tolerance = toleranceKey(namedSeries(setting).map(({ runs }) => runs));
     for (const table of own) addTable(table, [titleOf(table), ...inBrief(setting), ...tolerance], comments);

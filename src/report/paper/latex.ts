@@ -21,7 +21,7 @@ const signs: ReadonlyMap<string, string> = new Map([
   ...letters("Α", greekCapitals),
   ...Object.entries({
     "\\": "\\textbackslash{}",
-    "~": "\\textasciitilde{}",
+    "~": math("\\sim"),
     "^": "\\textasciicircum{}",
     "<": "\\textless{}",
     ">": "\\textgreater{}",

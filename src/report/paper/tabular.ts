@@ -1,4 +1,5 @@
 /** Sets a table in LaTeX with booktabs: in one column if it fits, else across both, and else in several parts. */
+import { marks } from "../findings/marks.ts";
 import type { Cell, Table } from "../tables/table.ts";
 import { brokenUp } from "../text.ts";
 import { captionOf } from "./caption.ts";
@@ -22,6 +23,7 @@ const outcomes = { held: "passed", failed: "FAILED", unknown: "not checked" };
 interface Column {
   readonly title: string;
   readonly texts: readonly string[];
+  readonly bold: readonly boolean[];
   /** The width in pt, without the padding. */
   readonly width: number;
 }
@@ -37,14 +39,16 @@ export function latexOf(
     table.columns.map(({ title }, index) =>
       columnOf(
         title,
-        table.rows.map((row) => textOf(row[index]!)),
+        table.rows.map((row) => row[index]!),
         widest,
       ),
     );
   // A table of words keeps all its columns together, and its long cells share the width that the short ones leave.
   let widest = table.words ? textWidth : widestCell;
   while (table.words && totalWidth(columnsUpTo(widest)) > textWidth) widest -= 10;
-  const all = columnsUpTo(widest);
+  // Names are broken into more lines if the table then fits into one column.
+  const narrow = table.words ? [] : [widestCell, 100, 80].map(columnsUpTo);
+  const all = narrow.find((one) => totalWidth(one) <= columnWidth) ?? columnsUpTo(widest);
   const same = all.filter(({ title, texts }) => constants.includes(title) && new Set(texts).size === 1);
   const columns = all.filter((column) => !same.includes(column));
   const common = same.map(({ title, texts }) => `${title}: ${texts[0]!}`).join("; ");
@@ -87,16 +91,36 @@ function keysOf(columns: readonly Column[]): number {
   return [1, 2, 3, 4].find(distinguishes) ?? 1;
 }
 
-function textOf({ text, outcome }: Cell): string {
+function textOf({ text, outcome, isBest }: Cell): string {
+  if (isBest) return text.slice(marks.best.length);
   if (outcome === undefined) return text;
   const [, count] = text.split(" ");
   return count === undefined ? outcomes[outcome] : `${outcomes[outcome]} in ${count}`;
 }
 
-function columnOf(title: string, texts: readonly string[], widest: number): Column {
+function columnOf(title: string, cells: readonly Cell[], widest: number): Column {
+  const texts = cells.map(textOf);
   // A heading is broken into about three lines at most.
-  const widths = [...texts.map(widthOf), ...wordsOf(title).map(widthOf), widthOf(title) / 2.5];
-  return { title, texts, width: Math.min(widest, Math.max(...widths)) };
+  const widths = [
+    ...texts.map((text) => widthOf(text + paddingOf(text, texts))),
+    ...wordsOf(title).map(widthOf),
+    widthOf(title) / 2.5,
+  ];
+  return {
+    title,
+    texts,
+    bold: cells.map(({ isBest }) => isBest === true),
+    width: Math.min(widest, Math.max(...widths)),
+  };
+}
+
+/** Returns the decimals of a plain number with their point, or null for any other text. */
+const decimalsOf = (text: string): string | null => /^\W*[\d,]+(\.\d+|)$/.exec(text)?.[1] ?? null;
+
+/** Returns the decimals that a number lacks, for which it needs room to line up with the others of its column. */
+function paddingOf(text: string, column: readonly string[]): string {
+  const most = Math.max(0, ...column.map((other) => decimalsOf(other)?.length ?? 0));
+  return ".".padEnd(most, "0").slice(decimalsOf(text)?.length ?? most, most);
 }
 
 /** Returns an upper bound of a text's width in pt, in Computer Modern at 8 pt. Times and Libertine are narrower. */
@@ -111,8 +135,8 @@ function widthOf(text: string): number {
   }, 0);
 }
 
-/** Splits a text at its spaces, but keeps a number with its per cent sign. */
-const wordsOf = (text: string): string[] => text.split(/ (?!%)/);
+/** Splits a text at its spaces, but keeps a number with its per cent sign, and a short remark in parentheses whole. */
+const wordsOf = (text: string): string[] => text.match(/\([^()]{1,20}\)\S*|\S+(?: %\S*)?/g) ?? [""];
 
 /** Breaks a text into lines of at most `width` pt. */
 const linesOf = (text: string, width: number): string[] => brokenUp(wordsOf(text), (line) => widthOf(line) <= width);
@@ -145,13 +169,23 @@ function down(columns: readonly Column[]): number[][] {
 
 function tabular(columns: readonly Column[], rows: readonly number[]): string {
   const sides = columns.map(({ texts }) =>
-    texts.every((text) => /^(?:[\d–]|$)/.test(text) && !/[a-z]{4}/.test(text)) ? "r" : "l",
+    texts.some((text) => decimalsOf(text) !== null) ||
+    texts.every((text) => /^(?:[\d–]|$)/.test(text) && !/[a-z]{4}/.test(text))
+      ? "r"
+      : "l",
   );
-  const line = (texts: readonly string[], base: "t" | "b"): string => {
-    const cells = texts.map((text, i) => {
-      const lines = linesOf(text, columns[i]!.width).map(inLatex);
-      if (lines.length === 1) return lines[0]!;
-      return `\\begin{tabular}[${base}]{@{}${sides[i]!}@{}}${lines.join("\\\\")}\\end{tabular}`;
+  /** Without a `row`, this returns the headings. */
+  const line = (row?: number): string => {
+    const cells = columns.map(({ title, texts, bold, width }, i) => {
+      const lines = linesOf(row === undefined ? title : texts[row]!, width).map(inLatex);
+      if (lines.length > 1)
+        return `\\begin{tabular}[${row === undefined ? "b" : "t"}]{@{}${sides[i]!}@{}}${lines.join("\\\\")}\\end{tabular}`;
+      if (row === undefined) return lines[0]!;
+      const lacking = paddingOf(texts[row]!, texts);
+      // The digits of \textbf are wider than the others, and would not line up.
+      return (
+        (bold[row] ? `{\\fontseries{b}\\selectfont ${lines[0]!}}` : lines[0]!) + (lacking && `\\phantom{${lacking}}`)
+      );
     });
     // A parenthesis after a rule would be its argument.
     return `${cells.join(" & ").replace(/^\(/, "{(}")} \\\\`;
@@ -163,18 +197,9 @@ function tabular(columns: readonly Column[], rows: readonly number[]): string {
     `\\smallskip\\centering\\footnotesize\\setlength{\\tabcolsep}{${padding}pt}`,
     `\\begin{tabular}{@{}${sides.join("")}@{}}`,
     "\\toprule",
-    line(
-      columns.map(({ title }) => title),
-      "b",
-    ),
+    line(),
     "\\midrule",
-    ...rows.map(
-      (row) =>
-        line(
-          columns.map(({ texts }) => texts[row]!),
-          "t",
-        ) + (isTall && row !== rows.at(-1) ? "\\addlinespace[2pt]" : ""),
-    ),
+    ...rows.map((row) => line(row) + (isTall && row !== rows.at(-1) ? "\\addlinespace[2pt]" : "")),
     "\\bottomrule",
     "\\end{tabular}\n",
   ].join("\n");

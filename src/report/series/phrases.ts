@@ -133,16 +133,9 @@ export function briefPhrases(runs: Runs): string[] {
   return briefOrder.flatMap((name) => briefly(name, runs));
 }
 
-/** No figure can be read without these conditions. */
-const essentials: readonly ConditionName[] = ["network", "scenario", "replicas", "load", "workload", "sites"];
-
-/** Returns the brief phrases if they have at most `room` characters, and otherwise only the essential ones. */
-export function mainPhrases(runs: Runs, room: number): { phrases: string[]; isCut: boolean } {
-  const phrasesOf = (name: ConditionName): string[] => wordings[name].inFigure?.(runs) ?? briefly(name, runs);
-  const all = briefOrder.flatMap(phrasesOf);
-  if (all.join(" · ").length <= room) return { phrases: all, isCut: false };
-  return { phrases: essentials.flatMap(phrasesOf), isCut: true };
-}
+/** Returns the conditions of a figure or a caption, which leave out the defaults. */
+export const mainPhrases = (runs: Runs): string[] =>
+  briefOrder.flatMap((name) => wordings[name].inFigure?.(runs) ?? briefly(name, runs));
 
 const briefly = (name: ConditionName, runs: Runs): string[] => wordings[name].brief?.(runs) ?? [];
 

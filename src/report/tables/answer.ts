@@ -1,6 +1,6 @@
 /** The tables of an answer: one metric for each series and point, or the winners of each point. */
 import { isStall } from "../../bench/result/metric.ts";
-import { keyOfMarks, markOf, marks } from "../findings/marks.ts";
+import { captionOfMarks, keyOfMarks, markOf, marks } from "../findings/marks.ts";
 import type { Metric } from "../findings/metrics.ts";
 import { byPanel, byValue, type Point, runsAt, seriesAt, shownValue, withPanels } from "../findings/points.ts";
 import { contenders, hasStopped, medians, type Standing, toleratedBy, valueText } from "../findings/rank.ts";
@@ -17,6 +17,10 @@ export interface AnswerTable {
   readonly cells: readonly (readonly string[])[];
   /** These explain the marks in the cells. */
   readonly notes: readonly string[];
+  /** In a paper, these take the place of the notes. */
+  readonly caption?: readonly string[];
+  /** For each row below the headings, the columns in which it is the best. */
+  readonly best?: readonly (readonly number[])[];
   /** This is set if the cells have words rather than numbers. */
   readonly words?: true;
 }
@@ -24,10 +28,11 @@ export interface AnswerTable {
 export const gridOf = ({
   cells: [headings, ...rows],
   words,
-}: Pick<AnswerTable, "cells" | "words">): Pick<Table, "columns" | "rows" | "words"> => ({
+  best,
+}: Pick<AnswerTable, "cells" | "words" | "best">): Pick<Table, "columns" | "rows" | "words"> => ({
   columns: headings!.map(plainColumn),
-  rows: rows.map((row) =>
-    row.map((text, column) => ({ ...plainCell(text), isBest: column > 0 && text.startsWith(marks.best) })),
+  rows: rows.map((row, index) =>
+    row.map((text, column) => ({ ...plainCell(text), isBest: best?.[index]?.includes(column) ?? false })),
   ),
   ...(words && { words }),
 });
@@ -42,6 +47,7 @@ export function answerTable(metric: Metric, ranked: readonly Standing[], said?: 
   const points = columns.map(({ point }) => point);
   const { key } = points[0]!;
   const isRepeated = points.some(({ entries }) => entries.some(({ runs }) => runs.length > 1));
+  const curves = curvesIn(metric, columns);
   const title = [
     (isStall(measure) ? measure.title : capitalized(noun)) + (measure.unit && ` in ${measure.unit}`),
     withPanels(points),
@@ -52,12 +58,13 @@ export function answerTable(metric: Metric, ranked: readonly Standing[], said?: 
     title: title.filter(Boolean).join(", "),
     cells: [
       ["", ...points.map((point) => (key === null ? measure.unit : headingOf(point)))],
-      ...curvesIn(metric, columns).map(({ names, cells, isBaseline: is }) => [
-        names.join(", ") + (is ? " (baseline)" : ""),
-        ...cells,
-      ]),
+      ...curves.map(({ names, cells, isBaseline: is }) => [names.join(", ") + (is ? " (baseline)" : ""), ...cells]),
     ],
     notes: keyOfMarks(columns, said),
+    caption: captionOfMarks(columns),
+    best: curves.map(({ name }) =>
+      columns.flatMap((one, index) => (markOf(name, one) === marks.best ? index + 1 : [])),
+    ),
   };
 }
 

@@ -33,9 +33,7 @@ export const header = (runs: readonly RunResult[], more: readonly string[] = [],
   const all = [
     ...(isBrief ? [`${list(distinct(runs.map(({ title }) => title)))} with ${spokenWorkload(runs)}`] : []),
     ...lines(phrases, " · ", terminalWidth()),
-    ...(isBrief && inRegions(runs) && placements.every(({ spares }) => spares.length === 0)
-      ? []
-      : placementLines(placements)),
+    ...(inRegions(runs) && placements.every(({ spares }) => spares.length === 0) ? [] : placementLines(placements)),
     ...(form === "verbose" ? newerTopologies(runs) : []),
     ...scenarioNotes(runs),
     ...chosenFlags(runs),

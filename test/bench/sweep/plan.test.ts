@@ -272,10 +272,20 @@ longer: [{ at: { clients: 1 }, duration: 9s }]
     expect((await planned([], typed, file(text))).asked.titles).toEqual(titles);
   });
 
+  it("finds a value that is spelled in another way", async () => {
+    const plan = text.replace("clients: [1, 2]", "conflict: [0, 0.5]").replace("clients: 1", "conflict: 50%");
+    expect((await planned([], {}, file(plan))).points.map((point) => point.plan.duration / 1e6)).toEqual([2, 9]);
+  });
+
+  it("drops a title that is false at one point", async () => {
+    expect((await planned(["quick.preVote=true,false"], {}, file(text))).asked.titles).toBeUndefined();
+  });
+
   it.each([
     ["at: { clients", "at: { conflict", "longer"],
     ["{ quick: Raft", "{ quack: Raft", "titles"],
     ["9s", "soon", "duration"],
+    ["clients: 1 }", "clients: 3 }", "longer"],
   ])("refuses %s as %s", (right, wrong, subject) =>
     expectUsageError(planned([], {}, file(text.replace(right, wrong))), subject),
   );
@@ -289,6 +299,8 @@ it.each([
   ],
   ["eu-west-1,us-east-1,ap-south-1,sa-east-1,us-west-2", { leader: "eu-west-1" }, undefined],
   ["us-east-1,eu-west-1,ap-south-1,sa-east-1,us-west-2", {}, undefined],
+  ["eu-west-1,us-east-1,ap-south-1,sa-east-1,us-west-2", { scenario: "down@us-east-1" }, undefined],
+  ["eu-west-1,us-east-1,ap-south-1,sa-east-1,us-west-2", { set: ["phase2Quorum=5"] }, undefined],
 ])("a run at %s with %j knows the better leader %j", simulation, async (sites, flags, better) => {
   const typed = {
     protocol: ["raft"],

@@ -5,6 +5,7 @@ import { toSvg } from "../../../src/report/figures/draw.ts";
 import { metaOf } from "../../../src/report/figures/figures.ts";
 import { simulation } from "../../support/kinds.ts";
 import { figuresOf, resultOf, run, sectionsOf, sourceOf } from "../fixture.ts";
+import { localRun } from "../live-runs.ts";
 import { sampled } from "../../support/wide.ts";
 
 const sweep = (axes, runsAt, measure?) => {
@@ -34,9 +35,11 @@ sampled(test, [{}, { conflict: [0, 0.5, 1] }, { mix: ["a", "b"] }], (_, index) =
   },
 );
 
+const latenciesOf = ({ latencyMs, sites }) => ({ latencyMs, sites });
+
 test("equal curves are one line, which the page finds by each of their names", () => {
-  const rates = [500, 504, 510];
-  const runsAt = () => rates.map((throughputOpsPerSec, id) => run(id, { throughputOpsPerSec }));
+  const rates = [500, 510, 540];
+  const runsAt = () => rates.map((throughputOpsPerSec, id) => run(id, { ...latenciesOf(run(0)), throughputOpsPerSec }));
   const [first] = figuresOf(sweep({ conflict: [0, 1] }, runsAt, "throughput"));
   const both = "Protocol A, Protocol B";
   expect(rowsOf(first).map(({ series }) => series)).toEqual([both, "Protocol C", both, "Protocol C"]);
@@ -45,6 +48,29 @@ test("equal curves are one line, which the page finds by each of their names", (
     ["Protocol B", both],
     ["Protocol C", "Protocol C"],
   ]);
+});
+
+test("curves that coincide only in one figure keep their styles, and the covered one is drawn first and wider", () => {
+  const runsAt = () => [0, 1].map((id) => run(id, { throughputOpsPerSec: 500 }));
+  const [first] = figuresOf(sweep({ conflict: [0, 1] }, runsAt, "throughput"));
+  expect(rowsOf(first).map(({ series, depth = 0 }) => `${series} ${depth}`)).toEqual([
+    "Protocol B 1",
+    "Protocol B 1",
+    "Protocol A 0",
+    "Protocol A 0",
+  ]);
+});
+
+test.each([
+  [[2, 160], false],
+  [[1, 100], true],
+])("over round trips of %j ms, both axes are logarithmic: %s", (trips, isLogarithmic) => {
+  // The values span more than a factor of 100 in the first case, and less in the second.
+  const rates = isLogarithmic ? [100, 200] : [10, 2000];
+  const topology = trips.map((ms) => `even-${ms}ms`);
+  const runsAt = (varied) => [run(0, { throughputOpsPerSec: rates[topology.indexOf(varied.topology)] })];
+  const spec = JSON.stringify(figuresOf(sweep({ topology }, runsAt, "throughput"))[0].spec);
+  expect([/\(ms\), log.scale/.test(spec), /\(ops\/s\), log.scale/.test(spec)]).toEqual([isLogarithmic, isLogarithmic]);
 });
 
 test.each([
@@ -99,11 +125,42 @@ test("a single run does not show the charts that have one bar", () =>
 
 test.each([
   ["conflict", "throughput"],
-  ["conflict", "response.p99"],
   ["clients", "throughput"],
   ["clients", "siteMean.mean"],
 ])("a sweep over %s that asks for %s shows latency and throughput, in at most five figures", (key, measure) => {
   const shown = shownOf(sweep({ [key]: [0.5, 1] }, () => [run(0), run(1)], measure));
   expect(shown).toEqual(expect.arrayContaining([`site-mean-mean-by-${key}`, `throughput-by-${key}`]));
   expect(shown.length).toBeLessThanOrEqual(5);
+});
+
+test.each([
+  [{}, false],
+  [{ limit: { by: "replica", detail: "" } }, true],
+])("beside a latency, the throughput of simulations with %j is shown as a capacity: %s", (changes, isCapacity) => {
+  const source = sweep({ conflict: [0.5, 1] }, () => [run(0, changes), run(1, changes)], "response.p99");
+  const figure = figuresOf(source).find(({ name }) => name === "throughput-by-conflict");
+  expect([figure.isShown, !metaOf(figure).notes.join().includes("not a capacity")]).toEqual([isCapacity, isCapacity]);
+});
+
+test("a comparison of throughput shows latency beside its table, and throughput only in that", () => {
+  const shown = shownOf(sourceOf(resultOf(...[0, 1].map((id) => localRun(id, 1 + id)))));
+  expect([shown[0], shown.includes("throughput")]).toEqual(["latency-cdf", false]);
+});
+
+test("in an open loop, the burst after an outage does not set the axis", () => {
+  const { response } = run(0).latencyMs;
+  const load = { rateOpsPerSec: 100, offeredOpsPerSec: 100, arrived: 1000, dropped: 0, arrivals: "poisson" };
+  const timeline = { windowMs: 1000, completed: [100, 0, 0, 0, 0, 0, 600, 100, 100, 100] };
+  const result = resultOf(
+    run(0, { openLoop: { ...load, lateMs: response, coordinatedMs: response }, timeline, faults }),
+  );
+  const figure = figuresOf(sourceOf(result)).find(({ name }) => name === "throughput-over-time");
+  expect(JSON.stringify(figure.spec)).toContain('"domain":[0,200]');
+  expect(metaOf(figure).notes).toContain("Bursts above 200 ops/s are cut off.");
+});
+
+test("no subtitle is cut, and it names the options that were changed", () => {
+  const changes = { replicaCpu: 0.2, nonDefault: { thrifty: true }, scenario: "a-scenario-with-a-very-long-name" };
+  const { subtitle } = figuresOf(sourceOf(resultOf(run(0, changes))))[0].spec.title;
+  expect(subtitle.join(" ")).toMatch(/0\.2 CPU cores.*thrifty=true/);
 });

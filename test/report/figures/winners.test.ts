@@ -81,10 +81,13 @@ test("no figure grows with the sweep, and its title says what it shows", simulat
   expect(spec.facet.sort.at(-1)).toBe("40 clients per site, conflict rate 100 %");
 });
 
-test("a figure has one line of conditions, however many options its description lists", () => {
+test("a figure only says that there are many options, and its description lists them", () => {
   const nonDefault = Object.fromEntries(Array.from({ length: 60 }, (_, index) => [`key${index}`, 1]));
   const { title, description } = figuresOf(sourceOf(resultOf(run(0, { nonDefault }))))[0].spec;
-  expect([title.subtitle.length, description.match(/key\d+/g).length]).toEqual([1, 60]);
+  expect([title.subtitle.at(-1).split(" · ").at(-1), description.match(/key\d+/g).length]).toEqual([
+    "many non-default options",
+    60,
+  ]);
 });
 
 test("a figure that shows only a leaderless protocol names no leader", () => {

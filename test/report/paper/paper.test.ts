@@ -9,8 +9,9 @@ import { renderPaper } from "../../../src/report/paper/index.ts";
 import { inLatex } from "../../../src/report/paper/latex.ts";
 import { toPdf } from "../../../src/report/paper/pdf.ts";
 import { latexOf } from "../../../src/report/paper/tabular.ts";
+import { gridOf } from "../../../src/report/tables/answer.ts";
 import { plainCell, plainColumn } from "../../../src/report/tables/table.ts";
-import { figuresOf, resultOf, run, sectionsOf, sourceOf } from "../fixture.ts";
+import { decidedBy, figuresOf, resultOf, run, sectionsOf, sourceOf } from "../fixture.ts";
 import { oddRun, sweepOf } from "./sources.ts";
 import { simulation } from "../../support/kinds.ts";
 
@@ -48,7 +49,7 @@ test("the parts of a tall figure have each panel once", () => {
 
 test.each([
   ["50 % & $5 #1 a_b {c}", String.raw`50~\% \& \ensuremath{\mathdollar}5 \#1 a\_b \{c\}`],
-  [String.raw`\x ~ ^`, String.raw`\textbackslash{}x \textasciitilde{} \textasciicircum{}`],
+  [String.raw`\x ~ ^`, String.raw`\textbackslash{}x \ensuremath{\sim} \textasciicircum{}`],
   ["--set a–b [c]", "-{}-set a{--}b {[}c{]}"],
   ["São µs ω\n\nΔ", String.raw`S\~{a}o \ensuremath{\mu}s \ensuremath{\omega} \ensuremath{\Delta}`],
   ["日", String.raw`\allowbreak{}(U+65E5)`],
@@ -133,3 +134,17 @@ test(
     ]);
   },
 );
+
+test("the table of an answer has its numbers in line and the best in bold, and its caption gives no advice", () => {
+  const runs = [83.7, 123].map((throughputOpsPerSec, id) => run(id, { throughputOpsPerSec }));
+  const tableOf = (some) => sectionsOf(sourceOf(decidedBy("throughput", some)))[0].answer.parts[0].table;
+  const latex = latexOf({ ...gridOf(tableOf(runs)), name: "x", title: "" }, "x", ["Title"]);
+  expect(latex).toContain("{@{}lr@{}}");
+  expect(latex).toContain(String.raw`Protocol B & {\fontseries{b}\selectfont 123}\phantom{.0} \\`);
+  const { notes, caption } = tableOf(
+    [90, 100, 160].flatMap((rate, seed) =>
+      [0, 1].map((id) => run(id, { seed, repeat: seed, throughputOpsPerSec: rate + 10 * id })),
+    ),
+  );
+  expect([notes.join(), caption.join()].map((text) => text.includes("--repeat"))).toEqual([true, false]);
+});

@@ -28,14 +28,16 @@ const pointsIn = (spec: TopLevelSpec) =>
   (spec as { data: { values: { series: string; x: number; median: number; low: number; high: number }[] } }).data
     .values;
 
+const isThroughput = ({ name }) => name === "throughput-by-conflict";
+
 describe("figures of a sweep", () => {
   test("each measure over the first number that varies; fast path only of those that have one", () => {
     const drawn = figuresOf(sourceOf(swept([conflict], byConflict), []));
     expect(drawn.map(({ name }) => name)).toEqual([
       "site-mean-mean-by-conflict",
-      "throughput-by-conflict",
       "site-mean-p99-by-conflict",
       "fast-path-by-conflict",
+      "throughput-by-conflict",
       "p50-by-conflict",
       "p99-by-conflict",
       "p999-by-conflict",
@@ -53,7 +55,7 @@ describe("figures of a sweep", () => {
 
   test("a panel for each value of what else varies", () => {
     const points = ["a", "b"].flatMap((mix) => byConflict.map((point) => ({ mix, ...point })));
-    const first = figuresOf(sourceOf(swept([mixes, conflict], points), []))[1];
+    const first = figuresOf(sourceOf(swept([mixes, conflict], points), [])).find(isThroughput);
     expect(first).toMatchObject({ name: "throughput-by-conflict", spec: { facet: { sort: ["mix a", "mix b"] } } });
     expect(pointsIn(first!.spec)).toHaveLength(12);
   });
@@ -109,10 +111,10 @@ describe("figures of a sweep", () => {
     expect(drawn.map(({ name }) => name)).toEqual(
       [
         "site-mean-mean",
-        "throughput",
         "site-mean-p99",
         "winners",
         "winners-throughput",
+        "throughput",
         "p50",
         "p99",
         "p999",
@@ -146,8 +148,12 @@ describe("figures of a sweep", () => {
   });
 
   test("seeds are repeats: medians with bounds, and what those are", () => {
-    const { spec } = figuresOf(sourceOf(swept([conflict], byConflict, 3), []))[1]!;
-    expect(pointsIn(spec)[0]).toMatchObject({ median: 2000, low: 1000, high: 3000 });
+    const { spec } = figuresOf(sourceOf(swept([conflict], byConflict, 3), [])).find(isThroughput)!;
+    expect(pointsIn(spec).find(({ series }) => series === "Protocol A")).toMatchObject({
+      median: 2000,
+      low: 1000,
+      high: 3000,
+    });
     expect(JSON.stringify(spec)).toContain("bars: range of the runs");
     expect(JSON.stringify(spec)).toContain("median of 3 runs");
   });

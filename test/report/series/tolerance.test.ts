@@ -56,7 +56,7 @@ test("in a sweep over replicas, protocols are compared at equal sizes and each s
 });
 
 test("an option f is named once, and not at all in a sweep over it", () => {
-  const runs = [1, 2].map((f) => run(0, { options: { f }, toleratedFailures: f }));
+  const runs = [1, 2].map((f) => run(0, { latencyMs: run(f).latencyMs, options: { f }, toleratedFailures: f }));
   expect(legendOf(runs)).toEqual(["Protocol A (tolerates 1 failure)", "Protocol A (tolerates 2 failures)"]);
   const swept = runs.map((one) => ({ ...one, varied: one.options }));
   expect(legendOf(swept, [{ key: "f", values: [1, 2] }])).toEqual(["Protocol A"]);

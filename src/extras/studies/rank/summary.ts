@@ -104,13 +104,13 @@ const heading = (plans: readonly Plan[], { results, placements }: Ranking): stri
       ? `${(clients ?? sites).length} sites`
       : (clients ?? sites.toSorted()).map(inList).join(", ");
   return [
-    `topology ${topology!.name.replace(/@[^/]*$/, "")}${age ? ` (${ageText(age)})` : ""}`,
     `${sizes.join(" or ")} · ${inPercent(conflict)} conflicts · ${reads === 0 ? "only writes" : `${inPercent(reads)} reads`}${load}`,
     ...(placements === null
       ? placementLines([{ replicas: sites.slice(0, replicas), spares: [], clients }])
       : [
           `${placements === 1 ? "one placement" : `the best of ${whole(placements)} ways to place the replicas`}, for clients at ${plans[0]!.typed.sites ? where : "each replica"}`,
         ]),
+    `topology ${topology!.name.replace(/@[^/]*$/, "")}${age ? ` (${ageText(age)})` : ""}`,
     ...nonDefault(plan),
     ...(results.length === 0
       ? ["all latencies are estimated from the round trips, not simulated"]
