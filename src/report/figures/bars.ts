@@ -117,11 +117,15 @@ const overlays = (width: number, bar: ReturnType<typeof barIn>) => [
 /** The px between two panels of a row. */
 const gap = 24;
 
+/** `share` is the length of the bar, relative to the highest value of its measure. */
+type Row = { readonly label: string; readonly text: string; readonly share: number };
+
 /** Returns the px that a plot gets if `columns` of them share the page's column with the labels, and with the values at their ends. */
-function barWidth(rows: readonly { label: string; text: string }[], columns: number, { width }: Medium): number {
-  const labels = Math.min(widestName, Math.max(...rows.map(({ label }) => advance(label, smallestText))));
-  const value = boldRatio * Math.min(...rows.map(({ text }) => advance(text, 13)));
-  return Math.max(70, Math.round((width + 85 + gap - labels) / columns - gap - value));
+function barWidth(rows: readonly Row[], columns: number, { width }: Medium): number {
+  const labels = rows.flatMap(({ label }) => wrap(label, widestName)).map((line) => advance(line, smallestText));
+  const room = (width + 85 + gap - Math.max(...labels)) / columns - gap;
+  const fitting = rows.map(({ text, share }) => (room - boldRatio * advance(text, 13)) / share);
+  return Math.round(Math.max(70, Math.min(room, ...fitting.filter((one) => one > 0))));
 }
 
 /** Puts `across` panels in a row, if so many fit. Narrow ones have no axis, since each bar has its value. */
@@ -145,11 +149,16 @@ function drawn(title: string, panels: Panel[], across: number, whole: Setting, m
   const hasAxis = columns <= 2;
   const { y, height } = nameRows(labels, medium, Math.ceil(all.length / columns));
   const bar = barIn(height.step);
-  const width = medium.paper ? medium.width - 60 : barWidth(rows, columns, medium);
+  const endsOf = (measure: Measure): number[] =>
+    all.flatMap((panel) => (panel.measure === measure ? panel.rows.map(({ max }) => max) : []));
+  const sized = all.flatMap(({ measure, rows: own }) =>
+    own.map((row) => ({ ...row, share: row.median / Math.max(...endsOf(measure)) })),
+  );
+  const width = medium.paper ? medium.width - 60 : barWidth(sized, columns, medium);
   const { shown, parts } = partOf(all, labels.length * height.step + 35, medium);
   const color = { ...seriesColour(series), legend: null };
   const concat = shown.map(({ heading, measure, rows: values }, index) => {
-    const ends = all.flatMap((panel) => (panel.measure === measure ? panel.rows.map(({ max }) => max) : []));
+    const ends = endsOf(measure);
     const name = axisTitle(measure, setting);
     // Without an axis, the longest bar fills its plot.
     const range = hasAxis ? rangeOf(ends, Infinity) : { logarithmic: false, ticks: [0, Math.max(...ends) || 1] };

@@ -15,7 +15,7 @@ export function lineLayer(series: readonly Series[], legend: Legend, encoding: o
   return {
     mark: {
       type: "line" as const,
-      strokeWidth: { expr: `${lineWidth} + 2 * (datum.depth || 0)` },
+      strokeWidth: { expr: `${lineWidth} + 1.5 * (datum.depth || 0)` },
       strokeJoin: "round" as const,
       ...tip,
     },
@@ -29,7 +29,7 @@ export function markLayer(series: readonly Series[], legend: Legend, tip?: Retur
     encoding: {
       color: { ...seriesColour(series), legend },
       shape: seriesStyle(series, "shape"),
-      size: { value: { expr: `pow((datum.width || ${markWidth}) + 4.5 * (datum.depth || 0), 2)` } },
+      size: { value: { expr: `pow((datum.width || ${markWidth}) + 4 * (datum.depth || 0), 2)` } },
     },
   };
 }

@@ -12,9 +12,12 @@ type Place = readonly unknown[];
 /** Marks cover each other within this share of an axis. */
 const markShare = 0.03;
 
-const isClose = (a: unknown, b: unknown): boolean =>
-  typeof a === "number" && typeof b === "number" ? Math.abs(a - b) <= markShare : a === b;
-const isEqual = (a: Place, b: Place = []): boolean => a.length === b.length && a.every((one, i) => isClose(one, b[i]));
+/** A curve is hidden, and not just touched, within this share. */
+const lineShare = 0.01;
+
+const isEqual = (a: Place, b: Place = [], share = markShare): boolean =>
+  a.length === b.length &&
+  a.every((one, i) => (typeof one === "number" ? Math.abs(one - Number(b[i])) <= share : one === b[i]));
 
 /** Returns for each series where the figure of `measure` has its points. */
 function placesIn({ of }: Measure, { series }: Setting): number[][] {
@@ -91,4 +94,4 @@ export function nested<T extends { readonly series: string }>(
 }
 
 const covers = (a: readonly Place[], b: readonly Place[]): boolean =>
-  b.filter((place, i) => isEqual(place, a[i])).length >= 0.75 * b.length;
+  b.filter((place, i) => isEqual(place, a[i], lineShare)).length >= 0.75 * b.length;

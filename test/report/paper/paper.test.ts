@@ -141,10 +141,10 @@ test("the table of an answer has its numbers in line and the best in bold, and i
   const latex = latexOf({ ...gridOf(tableOf(runs)), name: "x", title: "" }, "x", ["Title"]);
   expect(latex).toContain("{@{}lr@{}}");
   expect(latex).toContain(String.raw`Protocol B & {\fontseries{b}\selectfont 123}\phantom{.0} \\`);
-  const { notes, caption } = tableOf(
+  const repeats = (conflict) =>
     [90, 100, 160].flatMap((rate, seed) =>
-      [0, 1].map((id) => run(id, { seed, repeat: seed, throughputOpsPerSec: rate + 10 * id })),
-    ),
-  );
+      [0, 1].map((id) => run(id, { seed, repeat: seed, varied: { conflict }, throughputOpsPerSec: rate + 10 * id })),
+    );
+  const { notes, caption } = tableOf([0, 1].flatMap(repeats));
   expect([notes.join(), caption.join()].map((text) => text.includes("--repeat"))).toEqual([true, false]);
 });

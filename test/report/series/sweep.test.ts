@@ -50,7 +50,7 @@ describe("figures of a sweep", () => {
     expect(pointsIn(drawn[0]!.spec).map(({ series, x }) => `${series} ${x}`)).toEqual(
       [0, 0.5, 1].flatMap((x) => ["A", "B"].map((p) => `Protocol ${p} ${x}`)),
     );
-    expect(new Set(pointsIn(drawn[3]!.spec).map(({ series }) => series))).toEqual(new Set(["Protocol A"]));
+    expect(new Set(pointsIn(drawn[2]!.spec).map(({ series }) => series))).toEqual(new Set(["Protocol A"]));
   });
 
   test("a panel for each value of what else varies", () => {
