@@ -6,12 +6,13 @@ import { simulation } from "../../support/kinds.ts";
 
 const names = ["a", "b", "c", "d", "e"].flatMap((letter) => [`protocol-${letter}`, `protocol-${letter}-variant`]);
 
-/** All ten have nearly the same numbers, so their lines end close together. */
+/** The sites of all ten have nearly the same numbers, so those lines end close together. Their pooled latencies keep them from sharing a line. */
 const swept = (key: string, values: (number | string)[]) => {
   const runs = values.flatMap((value) =>
     names.map((name, i) =>
       run(0, {
         baseMs: 40 + i,
+        latencyMs: run(0, { baseMs: 40 + 20 * i }).latencyMs,
         throughputOpsPerSec: 1000 + 20 * i,
         protocol: name,
         title: name,

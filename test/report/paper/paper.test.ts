@@ -145,6 +145,6 @@ test("the table of an answer has its numbers in line and the best in bold, and i
     [90, 100, 160].flatMap((rate, seed) =>
       [0, 1].map((id) => run(id, { seed, repeat: seed, varied: { conflict }, throughputOpsPerSec: rate + 10 * id })),
     );
-  const { notes, caption } = tableOf([0, 1].flatMap(repeats));
-  expect([notes.join(), caption.join()].map((text) => text.includes("--repeat"))).toEqual([true, false]);
+  const { caption } = tableOf([0, 1].flatMap(repeats));
+  expect(caption.at(-1)).toBe("~ marks a value that is too close to call against the best");
 });
