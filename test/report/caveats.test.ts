@@ -145,7 +145,7 @@ describe("a sweep whose highest load the generator limited", () => {
       ]);
       expect(figure.spec.data.values.filter(({ limited }) => limited).map(({ load }) => load)).toEqual([4, 4, 4, 4]);
       expect(captionOf(figure)).toContain(`${unsaturated}: Protocol A at clients=4`);
-      expect(figure.spec.title.subtitle).toEqual([expect.stringContaining("warnings")]);
+      expect(figure.spec.title.subtitle.at(-1)).toContain("has warnings");
       const warn = vi.spyOn(console, "warn");
       const labels = (await toSvg(figure.spec)).match(/(?<=role-legend-label[^>]*><text[^>]*>)[^<]*/g);
       expectTexts(

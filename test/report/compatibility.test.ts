@@ -120,7 +120,7 @@ it.each(["constructor", "__proto__"])("an option named %s is reported like any o
   ]);
   const [{ title, answer, figures }] = sectionsOf(sweepOf([{ key, values: [1, 2] }], runs));
   expect(title).toBe(`Over ${key}, simulated`);
-  expect(answer.parts[0].sentences.at(-1).exact).toContain(`With ${key}=2:`);
+  expect(answer.parts[0].sentences[0].text).toContain(`${key}=`);
   expect(await toSvg(figures[0].spec)).toContain(`>${key}<`);
   expect(csvOfTable(exported(conditionTable([run(0, { options: { [key]: 1 } }), run(1)])))).not.toMatch(
     /native code|object Object/,

@@ -128,21 +128,29 @@ function barWidth(rows: readonly Row[], columns: number, { width }: Medium): num
   return Math.round(Math.max(70, Math.min(room, ...fitting.filter((one) => one > 0))));
 }
 
-/** Puts `across` panels in a row, if so many fit. Narrow ones have no axis, since each bar has its value. */
-function drawn(title: string, panels: Panel[], across: number, whole: Setting, medium: Medium) {
+/** Series that would have the same bars in all panels share a row. */
+function joinedRows(panels: readonly Panel[], whole: Setting) {
   const each = panels.flatMap((panel, index) => rowsOf(panel).map((row) => ({ ...row, index })));
-  const {
-    points,
-    series,
-    setting,
-    notes: shared,
-  } = joined(each, whole, ({ index, text, elected, repeats }) => [
+  const { points, ...shared } = joined(each, whole, ({ index, text, elected, repeats }) => [
     `${index} ${text} ${elected}`,
     ...repeats.map(Math.log),
   ]);
   const rows = points.map((row) => ({ ...row, label: row.label ?? row.series }));
-  if (rows.length === 0) return null;
   const all = panels.map((panel, index) => ({ ...panel, rows: rows.filter((row) => row.index === index) }));
+  const notes = [
+    ...(rows.some(({ repeats }) => repeats.length > 0) ? ["Bars show the median, and circles the single runs."] : []),
+    ...(rows.some(({ isStopped }) => isStopped)
+      ? ["A protocol that stopped did not serve again while the fault lasted."]
+      : []),
+    ...shared.notes,
+  ];
+  return { ...shared, rows, all, notes };
+}
+
+/** Puts `across` panels in a row, if so many fit. Narrow ones have no axis, since each bar has its value. */
+function drawn(title: string, panels: Panel[], across: number, whole: Setting, medium: Medium) {
+  const { rows, all, series, setting, notes } = joinedRows(panels, whole);
+  if (rows.length === 0) return null;
   const labels = distinct(rows.map(({ label }) => label));
   const isStacked = medium.paper || labels.length * all.length <= mostStacked;
   const columns = isStacked ? 1 : Math.ceil(across / Math.ceil(across / mostColumns));
@@ -188,13 +196,6 @@ function drawn(title: string, panels: Panel[], across: number, whole: Setting, m
     };
   });
   const isRepeated = rows.some(({ repeats }) => repeats.length > 0);
-  const notes = [
-    ...(isRepeated ? ["Bars show the median, and circles the single runs."] : []),
-    ...(rows.some(({ isStopped }) => isStopped)
-      ? ["A protocol that stopped did not serve again while the fault lasted."]
-      : []),
-    ...shared,
-  ];
   const framed = frame(isRepeated && !medium.paper ? `${title}: median, and every run` : title, setting, medium, {
     key: mirrorNote(panels[0]!.measure, setting.runs),
     notes,

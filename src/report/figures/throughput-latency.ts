@@ -39,22 +39,7 @@ export function throughputLatency(axis: string, whole: Setting, medium: Medium):
   );
   if (key === undefined) return null;
   const few = thinned(whole, keysIn(whole, key), mostRows);
-  const throughputs = sweepPoints(throughputMeasure, key, few);
-  const all = quantiles.flatMap(({ name, at }) =>
-    sweepPoints({ of: latencyOf("response", at) }, key, few).map(({ series, x, panel, median, ...others }) => {
-      const reached = throughputs.find((point) => point.series === series && point.x === x && point.panel === panel)!;
-      return {
-        quantile: headingOf(panel, name),
-        series,
-        load: x as number,
-        throughput: reached.median,
-        from: reached.low,
-        to: reached.high,
-        latency: median,
-        ...others,
-      };
-    }),
-  );
+  const { all, names } = pointsOver(key, few);
   // A logarithmic axis would shrink the differences at saturation, which this figure is about.
   const across = rangeOver(
     all.map(({ quantile, throughput, to }) => [quantile, throughput, to]),
@@ -82,7 +67,6 @@ export function throughputLatency(axis: string, whole: Setting, medium: Medium):
   const legend = lineLegend(series, medium);
   const x = axisOver("throughput", axisTitle(throughputMeasure, setting), across);
   const value = `${figure("throughput")} + ' ops/s, ' + ${spreadText("latency", "low", "high", "ms")}`;
-  const names = panelsOf(throughputs).flatMap((panel) => quantiles.map(({ name }) => headingOf(panel, name)));
   const grid = {
     field: "quantile",
     names,
@@ -108,6 +92,28 @@ export function throughputLatency(axis: string, whole: Setting, medium: Medium):
     ...body,
     ...frame(title, setting, medium, { key: mirrorNote(throughputMeasure, setting.runs), notes, parts }),
   };
+}
+
+/** Returns a point for each load and quantile, and the names of their panels. */
+function pointsOver(key: string, setting: Setting) {
+  const throughputs = sweepPoints(throughputMeasure, key, setting);
+  const all = quantiles.flatMap(({ name, at }) =>
+    sweepPoints({ of: latencyOf("response", at) }, key, setting).map(({ series, x, panel, median, ...others }) => {
+      const reached = throughputs.find((point) => point.series === series && point.x === x && point.panel === panel)!;
+      return {
+        quantile: headingOf(panel, name),
+        series,
+        load: x as number,
+        throughput: reached.median,
+        from: reached.low,
+        to: reached.high,
+        latency: median,
+        ...others,
+      };
+    }),
+  );
+  const names = panelsOf(throughputs).flatMap((panel) => quantiles.map(({ name }) => headingOf(panel, name)));
+  return { all, names };
 }
 
 const headingOf = (panel: string, quantile: string): string => (panel === "" ? quantile : `${panel}: ${quantile}`);

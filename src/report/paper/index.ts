@@ -90,11 +90,15 @@ export async function renderPaper(
   }
   files.set("sample.tex", sampleOf(figures, tables));
 
+  await replaceFiles(folder, files);
+  return [...files.keys()].map((file) => join("paper", file));
+}
+
+async function replaceFiles(folder: string, files: ReadonlyMap<string, string | Uint8Array>): Promise<void> {
   const paper = join(folder, "paper");
   await mkdir(paper, { recursive: true });
   for (const file of await paperFilesIn(folder)) await rm(join(paper, file), { force: true });
   for (const [file, content] of files) await writeFile(join(paper, file), content);
-  return [...files.keys()].map((file) => join("paper", file));
 }
 
 /** Returns a title that can stand alone. The terms that follow the title in a report are among the conditions. */
