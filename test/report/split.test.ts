@@ -1,5 +1,8 @@
 import { expect, test } from "vitest";
+import { compareResults } from "../../src/bench/result/comparison.ts";
 import { answersOf } from "../../src/report/terminal/answer.ts";
+import { comparisonSummary } from "../../src/report/terminal/comparison-summary.ts";
+import { saturationSummary } from "../../src/report/terminal/saturation-summary.ts";
 import { expectTexts } from "../support/texts.ts";
 import { resultOf } from "./fixture.ts";
 import { localRun } from "./live-runs.ts";
@@ -34,4 +37,17 @@ test.each([
   ["clients", { conflictRate: { nominal: 0, measured: 0 } }],
 ])("a sweep over %s with %j does not", (key, changes) => {
   expect(notesIn(key, changes)).toEqual([]);
+});
+
+test("compare and saturate name splitting too", () => {
+  const limit = { by: "replica", detail: "" };
+  const runs = [0, 1].map((id) => localRun(id, 1, { limit, splitsBatches: id === 1, varied: { rate: 100 } }));
+  const ends = { rateOpsPerSec: 50, answeredOpsPerSec: 50, responseP99Ms: 1, brokeAtOpsPerSec: null, broke: null };
+  const knees = runs.map(({ protocol }) => ({ protocol, ...ends, rule: "", steps: [] }));
+  const [a, b] = runs.map((one) => [one]);
+  for (const text of [
+    comparisonSummary(compareResults(a, b), a, b),
+    saturationSummary({ ...resultOf(...runs), knees }, "brief"),
+  ])
+    expect(text).toContain("split=never");
 });

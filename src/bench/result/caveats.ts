@@ -302,6 +302,12 @@ export function splitNote(series: readonly NamedRuns[]): string[] {
   ];
 }
 
+/** Returns that note for the protocols of these runs, if splitting has shaped one of them. */
+export const splitNoteOn = (runs: readonly RunResult[]): string[] =>
+  runs.some(isShapedBySplits)
+    ? splitNote([...Map.groupBy(runs, ({ title }) => title)].map(([name, own]) => ({ name, runs: own })))
+    : [];
+
 const faultsIn = ({ faults }: RunResult): string[] =>
   Object.entries(faults?.injected ?? {}).flatMap(([type, count]) => (count > 0 ? [type] : []));
 

@@ -10,7 +10,14 @@ import { virtualTime } from "../series/simulated.ts";
 import { settingsNamed } from "../series/spoken.ts";
 import { lines, plural } from "../text.ts";
 import { failedTitle } from "../verdict.ts";
-import { caveatsOf, execNotes, lockstepNote, optionsNote, type NamedRuns } from "../../bench/result/caveats.ts";
+import {
+  caveatsOf,
+  execNotes,
+  lockstepNote,
+  optionsNote,
+  splitNoteOn,
+  type NamedRuns,
+} from "../../bench/result/caveats.ts";
 import {
   byPoint,
   type Comparison,
@@ -97,7 +104,7 @@ const pointText = (comparison: PointComparison, sides: Sides): string => {
       ({ metric, runs }) => `${metric} was not measured in ${runs[0]} runs of ${a} and ${runs[1]} of ${b}`,
     ),
     ...(isLimited ? [sides.map(({ name, runs }) => `${name}: ${limitText(runs) || "not measured"}`).join("; ")] : []),
-    ...sharedCoresNote(sides.flatMap(({ runs }) => runs)),
+    ...[sharedCoresNote, splitNoteOn].flatMap((notesOn) => notesOn(sides.flatMap(({ runs }) => runs))),
     ...[...caveatsOf(sides), ...lockstepNote(sides), ...fastPathNotes(sides)].map((line) => `! ${line}`),
   ];
   return [

@@ -1,5 +1,6 @@
 /** Formats the terminal output of `saturate`: the steps by protocol and rate, then the knees and the rule. */
 import { accidentsText, hadAccident, rankable } from "../../bench/result/accidents.ts";
+import { splitNoteOn } from "../../bench/result/caveats.ts";
 import { sharedCoresNote } from "../../bench/result/cores.ts";
 import { alignedPercent, wholePercent } from "../../bench/result/percent.ts";
 import type { Knee, ResultFile, RunResult } from "../../bench/result/result.ts";
@@ -27,7 +28,7 @@ export const saturationSummary = ({ runs, knees = [] }: ResultFile, form: Form =
       .map((knee) => prose(cutShort(knee, runs) ?? withPooled(kneeText(knee), runs) + unsaturated(knee, runs)))
       .join("\n"),
     ...paragraph([...missedAtKnees(runs, knees), ...alwaysFast(runs)]),
-    ...paragraph(knees.length > 1 ? sharedCoresNote(runs).map((note) => prose(note)) : []),
+    ...paragraph(knees.length > 1 ? [...sharedCoresNote(runs), ...splitNoteOn(runs)].map((note) => prose(note)) : []),
     ...(form === "brief"
       ? [rules(knees, runs).join("\n"), [...briefVerdict(runs), ...briefWarnings(runs.map(withoutOverload))].join("\n")]
       : [[...rules(knees, runs), ...reasons(runs)].join("\n"), ...sweepWarnings(runs.map(withoutOverload))]),
