@@ -51,7 +51,7 @@ export function joined<T extends { readonly series: string }>(
   const values = new Map(whole.series.filter(({ label }) => bySeries.has(label)).map((one) => [one, valuesOf(one)]));
   const sets: Series[][] = [];
   for (const [one, own] of values) {
-    const set = sets.find((others) => others.every((other) => isEqual(own, values.get(other)!)));
+    const set = sets.find((others) => others.every((other) => isEqual(own, values.get(other))));
     if (set === undefined) sets.push([one]);
     else set.push(one);
   }

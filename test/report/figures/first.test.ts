@@ -51,8 +51,8 @@ test("equal curves are one line, which the page finds by each of their names", (
 });
 
 test("curves that coincide only in one figure keep their styles, and the covered one is drawn first and wider", () => {
-  const runsAt = () => [0, 1].map((id) => run(id, { throughputOpsPerSec: 500 }));
-  const [first] = figuresOf(sweep({ conflict: [0, 1] }, runsAt, "throughput"));
+  const runs = [0, 1].map((id) => run(id, { throughputOpsPerSec: 500 }));
+  const [first] = figuresOf(sweep({ conflict: [0, 1] }, () => runs, "throughput"));
   expect(rowsOf(first).map(({ series, depth = 0 }) => `${series} ${depth}`)).toEqual([
     "Protocol B 1",
     "Protocol B 1",
