@@ -45,7 +45,7 @@ export const termsOf = (plan: Plan, run: PlannedRun, { recorder, replicasReporte
   }),
 });
 
-/** By default the leader is at the first site, however poor a place that is. The estimate assumes majorities, and no faults. */
+/** The default leader is at the first site, which may be a poor choice. The estimate assumes majority quorums and no faults. */
 const betterLeaderOf = (plan: Plan, protocol: SubjectUse): Pick<Terms, "betterLeader"> => {
   const isDefault = plan.typed.leader === runDefaults.leader && plan.topology !== null && layoutOf(plan).ranges === 1;
   const spread = isDefault && plan.scenario === null ? spreadOf(plan, protocol) : null;
