@@ -40,9 +40,12 @@ function baselines(points: readonly Point[]): Finding[] {
 /** Compares within each point, since the number of replicas may change from one point to the next. */
 function tolerance(points: readonly Point[]): Finding[] {
   const all = points.map(({ entries }) =>
-    entries.flatMap(({ name, runs }) =>
-      distinct(runs.flatMap((run) => run.toleratedFailures ?? [])).map((failures) => ({ name, failures })),
-    ),
+    entries.flatMap(({ name: label, runs }) => {
+      // A label may already state the number, so the title is enough if no other series has it.
+      const { title } = runs[0]!;
+      const name = entries.filter((other) => other.runs[0]!.title === title).length > 1 ? label : title;
+      return distinct(runs.flatMap((run) => run.toleratedFailures ?? [])).map((failures) => ({ name, failures }));
+    }),
   );
   const fullest = all.toSorted((a, b) => b.length - a.length);
   const unequal = Map.groupBy(points, (_, index) => {

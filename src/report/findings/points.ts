@@ -92,14 +92,15 @@ export function withPanels(points: readonly Point[], word = "with"): string {
   return names.length === 0 ? "" : `${word} ${list(names, "or")}`;
 }
 
-function prepositionOf(key: string): string {
-  if (key === "scenario") return "in scenario";
+function prepositionOf(key: string, count = 1): string {
+  if (key === "scenario") return count > 1 ? "in the scenarios" : "in scenario";
   return isInPercent(key) || key === "rate" ? "at" : "with";
 }
 
-function placed(axis: readonly Point[], values: string): string {
+/** Names some points of one axis, as in "at 0 to 10 and 100 % conflicts". */
+export function atValues(some: readonly Point[], axis: readonly Point[]): string {
   const key = axis[0]!.key!;
-  return `${prepositionOf(key)} ${valuesNamed(key, values, runsAt(axis))}`;
+  return `${prepositionOf(key, some.length)} ${valuesNamed(key, spans(some, axis), runsAt(axis))}`;
 }
 
 const inPanels = (place: string, points: readonly Point[]): string =>
@@ -107,16 +108,13 @@ const inPanels = (place: string, points: readonly Point[]): string =>
 
 /** Returns, for example, "at 10 % conflicts with 5 replicas", or "" without a sweep. */
 export function at(point: Point): string {
-  return point.key === null ? "" : inPanels(placed([point], shownValue(point)), [point]);
+  return point.key === null ? "" : inPanels(atValues([point], [point]), [point]);
 }
 
 /** Returns, for example, "With 5 replicas: TEXT." */
 export function located(point: Point, text: string): string {
   return point.key === null ? `${text}.` : `${capitalized(at(point))}: ${text}.`;
 }
-
-/** Names some points of one axis, as in "at 0 to 10 and 100 % conflicts". */
-export const atValues = (some: readonly Point[], axis: readonly Point[]): string => placed(axis, spans(some, axis));
 
 /** A longer text names so many points that nobody would read it. */
 const longestPlace = 90;

@@ -13,11 +13,11 @@ export interface UnlikeOption {
   }[];
 }
 
-/** Returns entries such as "preVote=false (Raft), preVote=true (MultiPaxos)". */
-export const unlikeOptions = (runs: readonly RunResult[]): string[] =>
-  unlikeOptionsIn(runs).map(({ settings }) =>
-    settings.map(({ setting, titles }) => `${setting} (${titles.join(", ")})`).join(", "),
-  );
+/** Returns entries such as "preVote=false (Raft), preVote=true (MultiPaxos)", except for the options that were `said`. */
+export const unlikeOptions = (runs: readonly RunResult[], said: readonly string[] = []): string[] =>
+  unlikeOptionsIn(runs)
+    .filter(({ name }) => !said.includes(name))
+    .map(({ settings }) => settings.map(({ setting, titles }) => `${setting} (${titles.join(", ")})`).join(", "));
 
 /** Omits options that a sweep varies, because its points show them. Without `withEvened`, it also omits timeouts that even the terms. */
 export function unlikeOptionsIn(runs: readonly RunResult[], withEvened = false): UnlikeOption[] {

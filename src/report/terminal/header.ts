@@ -5,6 +5,7 @@ import { roundTripsIn } from "../../bench/result/prediction.ts";
 import { scenarioLines } from "../findings/scenarios.ts";
 import { list } from "../findings/words.ts";
 import { distinct } from "../list.ts";
+import { statedOptions } from "../series/assumptions.ts";
 import { changedOptions, namedByProtocol } from "../series/notes.ts";
 import { pairingNote } from "../series/pairing.ts";
 import { arrivalsOf, headerPhrases, inRegions, newerTopologies, seedsOf, spokenWorkload } from "../series/phrases.ts";
@@ -29,6 +30,8 @@ export const header = (runs: readonly RunResult[], more: readonly string[] = [],
     ...chosenWarmup(runs),
     ...(isBrief ? costs(runs) : [...arrivalsOf(runs), seedsOf(runs)]),
   ];
+  // The assumptions beside the answer name these.
+  const stated = statedOptions(runs).map(({ name }) => name);
   const placements = runs.flatMap(placementOf);
   const all = [
     ...(isBrief ? [`${list(distinct(runs.map(({ title }) => title)))} with ${spokenWorkload(runs)}`] : []),
@@ -44,7 +47,7 @@ export const header = (runs: readonly RunResult[], more: readonly string[] = [],
         .filter(({ external, exec }) => external && !exec)
         .map(({ title }) => `${title} is measured and checked only from its clients`),
     ),
-    ...(isBrief ? [] : unlikeOptions(runs).map((line) => `options differ: ${line}`)),
+    ...(isBrief ? [] : unlikeOptions(runs, stated).map((line) => `options differ: ${line}`)),
     ...toleranceLine(runs),
     ...[traitorNotes, detectionNote, multicastNote, execNotes, generatorsNote, clientsNote].flatMap((notesOf) =>
       notesOf(namedByProtocol(runs)),

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { answerOfRun, answersOf } from "../../../src/report/terminal/answer.ts";
 import { sweepSummary } from "../../../src/report/terminal/sweep-summary.ts";
 import { summary } from "../../../src/report/terminal/summary.ts";
 import { unlikeOptions } from "../../../src/report/series/unlike-options.ts";
@@ -32,11 +33,15 @@ describe("options of one name", () => {
   });
 });
 
-test("the terminal says so, of a run and of a sweep", () => {
-  expect(summary(runs)).toContain(`\noptions differ: ${told}\n`);
+test("the terminal says so once, of a run and of a sweep", () => {
+  const stated = "Protocol A and Protocol C have asks=true; Protocol B has asks=false";
+  const ofRun = summary(runs, answerOfRun(answersOf(resultOf(...runs))));
   const vary = [{ key: "clients", values: [10] }];
   const swept = { ...resultOf(...runs.map((one) => ({ ...one, varied: { clients: 10 } }))), sweep: { vary } };
-  expect(sweepSummary(swept)).toContain(`${told}\n`);
+  for (const text of [ofRun, sweepSummary(swept)]) {
+    expect(text.replaceAll(/\s+/g, " ")).toContain(stated);
+    expect(text.match(/options differ/g)).toHaveLength(1);
+  }
 });
 
 test("each figure says so, and the page", () => {

@@ -234,3 +234,14 @@ test("a sweep's table has no ✓ for a run with an undecided check", () => {
   const text = sweepSummary({ runs, sweep: { vary: [{ key: "clients", values: [0, 1] }] } });
   expect(text.match(/(?<=  )[✓?]$/gm)).toEqual(["✓", "?"]);
 });
+
+test("a site that is down for the whole run is not described by its steps", () => {
+  const events = [
+    { atMs: 0, fault: { type: "crash", replica: 1 } },
+    { atMs: 2980, fault: { type: "heal" } },
+  ];
+  const faults = { injected: { crash: 1 }, excluded: {}, events, recoveredAfterMs: null };
+  expect(linesOf(run(0, { scenario: "down@B", faults }))).toContain(
+    "scenario down@B: all replicas at B are down from the start",
+  );
+});
