@@ -1,5 +1,5 @@
 /** Checks the manual's links, file names, options and formats against the product. */
-import { existsSync, globSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, globSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, posix } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
@@ -13,6 +13,7 @@ import { loadCosts } from "../../src/bench/plan/load-costs.ts";
 import { loadScenario } from "../../src/bench/plan/scenario.ts";
 import { listPlugins, loadProtocol, loadWorkload, resolvePlugin } from "../../src/hosts/plugins/modules.ts";
 import { metrics } from "../../src/bench/result/metric.ts";
+import { pictures } from "../studies/pictures.ts";
 import { codeBlocks } from "../support/code-blocks.ts";
 import packageJson from "../../package.json" with { type: "json" };
 import {
@@ -120,6 +121,13 @@ it("the manual's paxbench commands need no clone of the repository", () => {
     .filter((line) => line.includes("paxbench"));
   expect(commands.length).toBeGreaterThan(10);
   expect(commands.filter((line) => /[ =,:](?:\.\/)?(?:bin|docs|protocols|src|test)\//.test(line))).toEqual([]);
+});
+
+it("test/studies/refresh.ts draws every picture, and some page shows it", () => {
+  const shown = pages.flatMap(({ text }) => [...text.matchAll(/(<!-- plot: .*\n)?!\[.*\]\(.*images\/(.+)\)/g)]);
+  expect(new Set(shown.map(([, , image]) => image))).toEqual(new Set(readdirSync(`${root}docs/images`)));
+  const unmarked = shown.flatMap(([, marker, image]) => (marker === undefined ? image : []));
+  expect(new Set(unmarked)).toEqual(new Set(Object.keys(pictures)));
 });
 
 it("docs/examples/synod.ts is the protocol of the tutorial", () => {

@@ -11,6 +11,8 @@
  * - `<!-- plot: NAME -->` precedes an image, which becomes a copy of that plot. With `NAME over closed form`, that form is
  *   drawn under its lines. With `NAME of COMMAND`, the plot is that of a command which the page does not show.
  *
+ * pictures.ts draws the other images, such as screenshots.
+ *
  * Results go to results/studies, and `--keep` reuses those that are there. A live run depends on its machine, so its result is
  * stored in test/studies/live, and only `--live` measures it again. Numbers in sentences are not rewritten, so read the diff.
  */
@@ -21,8 +23,9 @@ import { isDeepStrictEqual, parseArgs } from "node:util";
 import { planIn } from "../../src/bench/sweep/folder.ts";
 import { toSvg } from "../../src/report/figures/draw.ts";
 import type { RunResult } from "../../src/bench/result/result.ts";
-import { commandsOf, pages, root } from "../docs/markdown.ts";
+import { commandsOf, pageAt, pages, root } from "../docs/markdown.ts";
 import { predictionOf } from "./closed-forms.ts";
+import { pictures } from "./pictures.ts";
 import { agreementTable, sweepTable } from "./tables.ts";
 
 const { values, positionals } = parseArgs({
@@ -120,9 +123,18 @@ const refreshed = async (text: string, images: string): Promise<string> => {
   );
 };
 
-for (const page of positionals.length > 0 ? positionals : pages.map(({ path }) => path)) {
+const chosen = positionals.length > 0 ? positionals : pages.map(({ path }) => path);
+for (const page of chosen) {
   const file = join(root, page);
   const parts = readFileSync(file, "utf8").split(/^(?=```sh$)/m);
   for (const [index, part] of parts.entries()) parts[index] = await refreshed(part, dirname(file));
   writeFileSync(file, parts.join(""));
+}
+
+for (const [image, draw] of Object.entries(pictures)) {
+  if (!chosen.some((page) => pageAt(page).text.includes(`images/${image})`))) continue;
+  const folder = join(root, "results/studies", image);
+  rmSync(folder, { recursive: true, force: true });
+  mkdirSync(folder, { recursive: true });
+  await draw(join(root, "docs/images", image), folder);
 }
