@@ -60,7 +60,9 @@ test("a pair can be level at one point, and too close to call at another", () =>
   const result = decidedBy("throughput", runs);
   const { sentences } = partOf({ ...result, sweep: { ...result.sweep, versus: [run(0).protocol, run(1).protocol] } });
   expect(sentences[0].pair.orders.map(({ order }) => order)).toEqual(["level", "close"]);
-  expect(sentences[0].text).toBe("The throughput of Protocol A is level with that of Protocol B at 0 % conflicts.");
+  expect(sentences[0].text).toBe(
+    "The throughput of Protocol A is level with that of Protocol B at 0 % conflicts, and undecided at 100 % conflicts.",
+  );
 });
 
 test("a pair that is decided nowhere gets no sentence", () => {
@@ -96,7 +98,9 @@ const faults = { injected: {}, excluded: {}, events: [], recoveredAfterMs: null 
 const unequal = (more) => [true, false].map((asks) => ({ options: { asks }, nonDefault: {}, ...more(asks) }));
 const detecting = (...soonest) =>
   soonest.map((ms) => ({
-    faults,
+    faults: { ...faults, events: [{ atMs: 1000, fault: { type: "isolate", replica: 0 } }] },
+    checks: { ...run(0).checks, leaders: true },
+    leaderChanges: 1,
     failureDetection: { replicas: { silenceMs: [ms, 3000], brokenConnection: false }, clientTimeoutMs: 2000 },
   }));
 const led = {
@@ -140,6 +144,12 @@ test.each([
     "Protocol A after 1 to 3 s of silence; Protocol B after 2 to 3 s",
     true,
   ],
+  [
+    "the times of leaders that no fault has hit",
+    detecting(1000, 2000).map((own) => ({ ...own, leaderChanges: 0 })),
+    "react to a failure",
+    false,
+  ],
   ["equal times to react", detecting(1000, 1000), "react to a failure", false],
   [
     "a timeout that was set to even those times",
@@ -155,6 +165,12 @@ test.each([
     "clients that a cut spares",
     [{ multicast: true }, {}].map((own) => ({ ...own, faults: { ...faults, injected: { isolate: 1 } } })),
     "cuts and losses spare their",
+    true,
+  ],
+  [
+    "a poor leader for clients that send to all",
+    [{ ...led, multicast: true }, {}],
+    "would be nearer to the clients",
     true,
   ],
   ["a poor default leader", [led, led], "would take 160 instead of 218 ms", true],

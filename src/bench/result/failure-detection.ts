@@ -2,6 +2,8 @@
 import { isFailure } from "../../cluster/faults/scenario.ts";
 import type { NamedRuns } from "./caveats.ts";
 import { isDegraded } from "./degraded.ts";
+import { hadElection } from "./elections.ts";
+import { hasLeader } from "./leaders.ts";
 import type { RunResult } from "./result.ts";
 
 type Detection = NonNullable<RunResult["failureDetection"]>;
@@ -24,7 +26,12 @@ export const detectionNote = (series: readonly NamedRuns[]): string[] => [
 export function unequalDetection(series: readonly NamedRuns[]): string[] {
   // Only a crash breaks connections at once.
   const hasCrash = series.some(({ runs }) => runs.some(({ faults }) => faults?.injected.crash));
-  const described = detectionsOf(series).filter(({ all }) =>
+  // The election timeout of a protocol whose leader stayed has played no part.
+  const affected = series.map(({ name, runs }) => ({
+    name,
+    runs: runs.filter((run) => !hasLeader(run) || hadElection(run)),
+  }));
+  const described = detectionsOf(affected).filter(({ all }) =>
     all.every(({ replicas }) => replicas && replicas !== "none"),
   );
   const soonest = described.map(({ all }) =>

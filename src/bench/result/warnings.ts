@@ -351,7 +351,9 @@ const ordered = named({
     },
   },
   batches: {
-    detail: ({ paths, completed }) => {
+    detail: ({ paths, completed, options }) => {
+      // A user who keeps batches whole wants to measure this cost.
+      if (options["split"] === "never") return null;
       const { requests = 0, commands = 0 } = paths?.interference ?? {};
       if (commands - requests < minBatched) return null;
       if (commands <= batched * requests || (commands - requests) * completed <= byChance(commands * completed, 3))

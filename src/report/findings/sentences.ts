@@ -71,8 +71,8 @@ function marginText(ratio: number, next: readonly Contender[]): string {
 }
 
 /**
- * Says where along the axis the first side of a pair has a lower or a higher value than the second, and by how much. The table shows the
- * points at which that is not known.
+ * Says where along the axis the first side of a pair has a lower or a higher value than the second, and by how much. It also
+ * names the points at which that is not known, because the margin does not hold there.
  */
 export function aboutPair(metric: Metric, pair: PairOrder): Sentence[] {
   const { sides, orders } = pair;
@@ -89,6 +89,8 @@ export function aboutPair(metric: Metric, pair: PairOrder): Sentence[] {
     const rival = index === 0 ? `${link} that of ${list(sides[1])}` : order === "level" ? "with it" : "";
     return phrase(margin, rival, stretchOf(points, axis));
   });
+  const open = orders.flatMap(({ point, order }) => (isRefined || said.includes(order) ? [] : point));
+  if (open.length > 0) parts.push(`undecided ${stretchOf(open, axis)}`);
   const clauses = parts.map((part, index) => (index > 0 && index === parts.length - 1 ? `and ${part}` : part));
   const claim = `${subjectOf(metric)} of ${list(sides[0])} is ${clauses.join(", ")}`;
   return [{ text: `${capitalized([withPanels(axis), claim].filter(Boolean).join(", "))}.`, exact: "", pair }];

@@ -24,12 +24,17 @@ const remainingShare = ({ betterLeader: found }: RunResult): number => found!.la
 /** A sweep over leaders shows the alternatives itself. Of several clusters, the one that would gain the most is named. */
 function poorLeader(runs: readonly RunResult[], advises: boolean): string[] {
   const led = runs.filter((run) => run.betterLeader && hasLeader(run) && !Object.hasOwn(run.varied ?? {}, "leader"));
-  const [run] = led.toSorted((a, b) => remainingShare(a) - remainingShare(b));
+  const [run] = led.toSorted((a, b) => +!!a.multicast - +!!b.multicast || remainingShare(a) - remainingShare(b));
   if (run === undefined) return [];
   const { site, latencyMs, insteadOfMs } = run.betterLeader!;
   const size = runs.some(({ replicas }) => replicas !== run.replicas) ? ` of ${run.replicas} replicas` : "";
+  // The estimate does not fit a protocol whose clients send to all replicas.
+  const gain = run.multicast
+    ? "be nearer to the clients and the other replicas"
+    : `take ${number(latencyMs)} instead of ${number(insteadOfMs)} ms`;
+  const subject = run.multicast ? "it" : "the round trips of a write";
   return [
-    `With the leader${size} at ${site} instead of ${run.leader}, the round trips of a write would take ${number(latencyMs)} instead of ${number(insteadOfMs)} ms${advises ? "; use --leader best" : ""}.`,
+    `With the leader${size} at ${site} instead of ${run.leader}, ${subject} would ${gain}${advises ? "; use --leader best" : ""}.`,
   ];
 }
 

@@ -5,8 +5,6 @@ import { stepsOf } from "./steps.ts";
 
 export interface Focus {
   readonly events: ReadonlySet<number>;
-  /** The event that the checker refused, and those that it contradicts. */
-  readonly conflicting: readonly number[];
   /** What the protocol's messages call the positions that were decided, as in `leader=3 number=5`. */
   readonly names: ReadonlyMap<number, string>;
 }
@@ -19,7 +17,7 @@ type Of<Type> = Linked & { readonly type: Type };
 const longestChain = 6;
 
 /** Returns null unless a step of a replica showed the violation. What clients saw needs their whole history. */
-export function focusOf(run: TracedRun): Focus | null {
+function violationIn(run: TracedRun) {
   const end = run.events.findIndex(({ type }) => type === "violated");
   if (end < 1 || run.clientNames !== undefined || run.events[end]!.lane >= run.replicas) return null;
   const groupOf = (lane: number) => run.places?.[lane]?.group;
@@ -29,7 +27,17 @@ export function focusOf(run: TracedRun): Focus | null {
   const sent = ofType(events, "sent").filter(
     ({ lane, to, index }) => lane < run.replicas && to < run.replicas && (arrivals.get(index)?.[0]![0] ?? 0) < end,
   );
-  const conflicting = conflictingIn(events, sent);
+  return { events, sent, conflicting: conflictingIn(events, sent) };
+}
+
+/** Returns the indexes of the event that the checker refused, and of those that it contradicts. */
+export const conflictingOf = (run: TracedRun): number[] =>
+  violationIn(run)?.conflicting.map(({ index }) => index) ?? [];
+
+export function focusOf(run: TracedRun): Focus | null {
+  const violation = violationIn(run);
+  if (violation === null) return null;
+  const { events, sent, conflicting } = violation;
   const names = new Map<number, string>();
   const kept = new Set([...conflicting, events.at(-1)!]);
   for (const event of conflicting) {
@@ -56,11 +64,7 @@ export function focusOf(run: TracedRun): Focus | null {
       kept.add(event);
   }
   if (!sent.some((message) => kept.has(message))) return null;
-  return {
-    events: new Set(kept.values().map(({ index }) => index)),
-    conflicting: conflicting.map(({ index }) => index),
-    names,
-  };
+  return { events: new Set(kept.values().map(({ index }) => index)), names };
 }
 
 const ofType = <Type extends Linked["type"]>(events: readonly Linked[], type: Type) =>

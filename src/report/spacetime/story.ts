@@ -2,7 +2,7 @@
 import { type Fault, isTreachery } from "../../cluster/faults/scenario.ts";
 import type { TracedRun, TraceEvent } from "../../hosts/sim/trace.ts";
 import { faultInWords } from "../faults.ts";
-import { focusOf } from "./focus.ts";
+import { conflictingOf } from "./focus.ts";
 import { messageText } from "./labels.ts";
 
 /** A longer run is easier to follow in its diagram. */
@@ -45,7 +45,7 @@ export function storyOf(run: TracedRun, { options = {}, readBy = "log" }: Drawn)
 function stepsIn(run: TracedRun): Step[] {
   const end = run.events.findIndex(({ type }) => type === "violated");
   const events = run.events.slice(0, end + 1);
-  const conflicting = focusOf(run)?.conflicting ?? [];
+  const conflicting = conflictingOf(run);
   const delivered = new Set(events.flatMap((event) => (event.type === "delivered" ? event.message : [])));
   const showsReplies = (events.at(-1)?.lane ?? 0) >= run.replicas;
   const steps: Step[] = [];

@@ -85,7 +85,11 @@ const allTables = (result: ResultFile, form: Form): string[] => {
     shown,
     ...paragraph(keyOfColumns(result.runs).map((note) => prose(note))),
     ...ratios(keys, points),
-    ...whyUnranked(points, answersOf(result).some(({ isUnranked }) => isUnranked) ? ["singleRun"] : []),
+    ...whyUnranked(points, [
+      ...(answersOf(result).some(({ isUnranked }) => isUnranked) ? (["singleRun"] as const) : []),
+      // A plan is only as long as its own measure needs, and its answer says if that lacks requests.
+      ...(result.sweep?.measure === undefined ? [] : (["fewRequests"] as const)),
+    ]),
     ...paragraph(reasons(result.runs)),
     ...sweepWarnings(warnedIn(form, result.runs)),
     ...violations(result.runs),
