@@ -5,9 +5,9 @@
 import type { Micros } from "../sdk/core/ids.ts";
 import type { ReadKind } from "../sdk/core/read-kind.ts";
 import { backdated } from "./backdated.ts";
-import type { ByKind, HistoryOperation } from "./history.ts";
+import type { ByKind, HistoryOperation, Value } from "./history.ts";
 import { checkLinearizability } from "./linearizability/check.ts";
-import { kv } from "./linearizability/kv.ts";
+import { kv, kvWith } from "./linearizability/kv.ts";
 import type { Limits } from "./linearizability/limits.ts";
 import type { Callers } from "./linearizability/callers.ts";
 import { witnessText } from "./linearizability/witness-text.ts";
@@ -84,6 +84,8 @@ export type MachineChecker = (operations: readonly HistoryOperation[], inRealTim
 export interface CheckOptions {
   readonly callers?: Callers | undefined;
   readonly machine?: MachineChecker | undefined;
+  /** A counterexample shows this value in place of an absent key. */
+  readonly initial?: Value;
   /** Receives the order that was found for the operations of a key-value store. */
   readonly onOrder?: ((order: HistoryOperation[]) => void) | undefined;
 }
@@ -123,7 +125,7 @@ const search = (
   history: History,
   guarantee: Guarantee,
   limits: Limits,
-  { machine, onOrder, callers }: CheckOptions,
+  { machine, onOrder, callers, initial = null }: CheckOptions,
 ): Found & Pick<HistoryVerdict, "counts"> => {
   const violated = (detail: string): Violation[] => [{ check: checkOf(guarantee), detail: detail.trim() }];
   if (guarantee.model !== "kv") {
@@ -146,7 +148,11 @@ const search = (
     const found = checkLinearizability(backdated(operations, guarantee.staleness), kv, limits, onOrder);
     if (found.linearizable === true) return nothing;
     if (found.linearizable === "unknown") return { ...nothing, limit: found.reason, undecidedKeys: found.keys };
-    return { counts, violations: violated(witnessText(found.witness, kv, callers)), witness: found.witness };
+    return {
+      counts,
+      violations: violated(witnessText(found.witness, kvWith(initial), callers)),
+      witness: found.witness,
+    };
   }
   // Without real time, a read may be ordered after a write that a cut history lacks.
   if (history.isCut) return nothing;

@@ -223,6 +223,10 @@ export abstract class EventReader<Client, Operation> {
     return last?.f === cutEvent.f && last.value === cutEvent.value;
   }
 
+  get hasLists(): boolean {
+    return this.#events.hasLists;
+  }
+
   /** Returns null for a line of the nemesis, which it adds to `faults`. */
   #eventOf(fields: Fields): RecordedEvent | null {
     if (!this.#isNemesis(fields)) return this.#events.of(fields);
@@ -279,7 +283,7 @@ export abstract class EventReader<Client, Operation> {
       const { call, operation } = open ?? this.#refuseUnopened(recorded, client);
       if (call.f !== f || call.key !== key)
         reject(
-          `${type} of ${f} ${json(key)} for process ${json(client)}; it must repeat what it invoked on line ${call.line}: ${call.f} ${json(call.key)}`,
+          `${type} of ${f} ${json(key)} for process ${json(client)}; it must repeat what it invoked on line ${call.line}: "f": ${json(call.f)}, "key": ${json(call.key)}`,
         );
       this.#open.delete(slot);
       this.complete(operation, event);
@@ -335,7 +339,7 @@ export abstract class EventReader<Client, Operation> {
     if (this.#hasKeys !== (key !== null)) {
       this.gaps.settle("key", "repeatedKey");
       reject(
-        `key is ${json(key ?? undefined)}, those before are ${this.#hasKeys ? "not" : "missing"}; give a key in all operations, or in none`,
+        `key is ${json(key ?? undefined)}, those before are ${this.#hasKeys ? "not" : "missing"}; give a key in all calls and completions, as in "key": "x", or in none`,
       );
     }
     return key ?? "";

@@ -46,6 +46,8 @@ export interface Access {
   readonly expected: Value;
   /** The value that a `read` or a `swap` found, if it returned. It is null for all others. */
   readonly result: Value;
+  /** The access as the file has it, if `--initial` has replaced a value. */
+  readonly recorded?: Access;
 }
 
 /** The errors of a versioned put. After `ErrMaybe` it has taken effect if its version matched. */
@@ -84,6 +86,8 @@ export interface ScanOperation extends Call {
   readonly expected: null;
   /** This is null if the scan did not return. */
   readonly result: readonly (readonly [key: string, value: Value])[] | null;
+  /** See `Access.recorded`. */
+  readonly recorded?: ScanOperation;
 }
 
 /** Several accesses that take effect atomically and in order. If any `cas` among them fails, none has an effect. */
@@ -97,6 +101,14 @@ export interface TxnOperation extends Call {
 
 /** One operation, from its call to its response. Histories omit those that failed, except for a `mismatch`. */
 export type HistoryOperation = KeyOperation | ScanOperation | TxnOperation;
+
+/** Returns an operation with the values of its file, which is how users must see it. */
+export const asRecorded = <T extends HistoryOperation | Access>(operation: T): T => {
+  if (operation.f === "txn") return { ...operation, value: operation.value.map(asRecorded) };
+  if (operation.recorded === undefined) return operation;
+  const { value, expected, result } = operation.recorded;
+  return { ...operation, value, expected, result };
+};
 
 export const hasCondition = ({ f, value }: HistoryOperation): boolean =>
   f === "txn" ? value.some((access) => access.f === "cas") : f === "cas";

@@ -4,6 +4,7 @@ import type { CLIError } from "@oclif/core/errors";
 import { UsageError } from "../sdk/core/errors.ts";
 import { excerpt, onOneLine } from "../sdk/core/spelling.ts";
 import { outOfMemory } from "../sdk/core/thrown.ts";
+import { pathFaults } from "../sdk/text/path-faults.ts";
 import { lines } from "../report/text.ts";
 import { summaries } from "./summaries.ts";
 
@@ -22,6 +23,12 @@ export function reportError(error: unknown): number {
   if (isRefusalToWrite(error)) {
     printNotice(`cannot write${error.path === undefined ? "" : ` ${error.path}`}: ${error.message}`);
     return notWritten;
+  }
+  // Almost any call of the file system can fail because of a path, and most paths come from the user.
+  const { code = "", path } = Object(error) as NodeJS.ErrnoException;
+  if (path !== undefined && Object.hasOwn(pathFaults, code)) {
+    printNotice(`cannot use ${path}: ${pathFaults[code]!}`);
+    return badUsage;
   }
   const remedy = outOfMemory(error);
   if (remedy === null) console.error(error);

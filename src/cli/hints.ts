@@ -22,10 +22,10 @@ const synonyms: Readonly<Record<string, readonly string[]>> = {
   topology: ["network", "wan", "geo"],
   durability: ["disk", "persist", "storage"],
   verbose: ["v", "debug"],
-  replicas: ["n", "cluster-size", "nodes", "servers"],
+  replicas: ["n", "cluster-size", "nodes", "node-count", "servers"],
   clients: ["c", "concurrency", "connections", "threads", "users"],
   rate: ["qps", "rps", "throughput"],
-  duration: ["d", "t", "time", "seconds", "ops", "requests", "operations"],
+  duration: ["d", "t", "time", "time-limit", "seconds", "ops", "requests", "operations"],
   repeat: ["count", "iterations", "runs"],
   "replica-cpu": ["cpu", "cpus", "slowdown"],
   sites: ["regions"],
@@ -72,6 +72,10 @@ export async function flagHint(typed: string, flags: Flags, argv: readonly strin
 
   const even = evenTopology(name, next);
   if ("topology" in flags && even !== undefined) return meant(even);
+  if ("protocol" in flags && name === "bin")
+    return meant(`-p ${value === "VALUE" ? "exec:COMMAND" : quoted(`exec:${next}`)}`);
+  if ("no-report" in flags && synonyms["paper"]!.concat("paper").includes(name))
+    return meant("paxbench report results/latest --paper, after this command");
   if ("scenario" in flags && ["crash", "kill", "fail"].includes(name))
     return meant(`--scenario ${value === "follower" ? value : "leader"}-crash`);
   if ("no-report" in flags && name === "csv") return " (every result folder has runs.csv)";
@@ -79,6 +83,8 @@ export async function flagHint(typed: string, flags: Flags, argv: readonly strin
     return " (report.html and its plots are written by default)";
   const synonym = synonymOf(name, flags);
   if (synonym !== undefined) return meant(`--${synonym}`);
+  if (["node-count", "time-limit"].includes(name))
+    return ` (this command chooses that itself; paxbench run has --${name === "node-count" ? "replicas" : "duration"})`;
   const choice = name.replace(/^simulat\w+$/, "sim");
   const chooser = flagWithValues([choice], flags);
   if (chooser !== undefined) return meant(`${spelling(chooser)} ${choice}`);

@@ -47,6 +47,16 @@ export function unknownCommand(name: string, rest: readonly string[]): string {
   return `no command ${name}${use === undefined ? `${didYouMean(name, commands)}; see paxbench --help` : `: ${use}`}`;
 }
 
+/** No command accepts these two ways to write a range. */
+function misspeltRange(flag: string, value: string): string | undefined {
+  if (["clients", "replicas", "partitions", "rate", "seed"].includes(flag) && /^\d+-\d+$/.test(value))
+    return `--${flag} ${value}: a range has two dots, as in paxbench sweep --${flag} ${value.replace("-", "..")}`;
+  const [, last = 0] = /^\d+\.\.(\d+)(?::\d+)?$/.exec(value) ?? [];
+  return flag === "conflict" && Number(last) > 1
+    ? `--conflict ${value}: allowed: rates in 0..1 or percentages, as in paxbench sweep --conflict 0,10%,50%,100%`
+    : undefined;
+}
+
 /** Returns a better refusal if the words after the command's name have a misplaced name. */
 export async function misplacedName(
   command: string,
@@ -56,9 +66,15 @@ export async function misplacedName(
   const [first = ""] = argv;
   if (command === "reproduce")
     return beginsOneOf(first, [...builtIn("published").keys(), "all"]) ? undefined : useOf(first, {});
+  const words = argv.filter((word) => !word.startsWith("-"));
+  const isProtocol = (word: string): boolean => valuesOfFlag("protocol", "").includes(word) && !existsSync(word);
+  if (command === "compare" && words.length > 0 && words.every(isProtocol))
+    return `${first}: no such result; compare takes two result folders. To compare protocols, use paxbench run -p ${words.join(",")}`;
   // In commands that run nothing, -p selects among a result's own names.
   if (!("set" in flags)) return undefined;
   const given = valuesIn(argv);
+  const [range] = "duration" in flags ? given.flatMap(([flag, value]) => misspeltRange(flag, value) ?? []) : [];
+  if (range !== undefined) return range;
   // The user's own files may give any name to an option or a site.
   const isAllBuiltIn = given.every(([flag, value]) =>
     kinds.has(flag)

@@ -1,7 +1,7 @@
 /** Histories in the formats of other tools. In each, one client writes 1, and later another reads SEEN. */
 import { describe, expect, test } from "vitest";
 import { nanosOfDate } from "../../src/check/foreign/dates.ts";
-import { initialHint, withInitial } from "../../src/check/foreign/initial.ts";
+import { initialSeen, withInitial } from "../../src/check/foreign/initial.ts";
 import { nilHint, withoutNilReads } from "../../src/check/foreign/nil.ts";
 import { HistoryReader } from "../../src/check/history-reader.ts";
 import { checkLinearizability, kv, type HistoryOperation } from "../../src/check/index.ts";
@@ -227,7 +227,7 @@ test.each([
 ])("an absent key that reads as %j: a hint, and an option that hides no stale read", (initial, text) => {
   const { operations } = read(text);
   expect(verdictOn(operations)).toBe(false);
-  expect(initialHint(operations)).toContain(`--initial ${JSON.stringify(initial)}`);
+  expect(initialSeen(operations)).toBe(initial);
   expect(verdictOn(withInitial(operations, initial))).toBe(true);
   expect(verdictOn(withInitial(read(text + inTurn(["read", JSON.stringify(initial)])).operations, initial))).toBe(
     false,
@@ -242,4 +242,6 @@ test.each([
   ["{“type”: “invoke”}", /curly quotes/],
   ["process,type,f\n0,invoke,read", /^h:1: process,type,f is not an operation; allowed:/],
   [operation(0, 1, {}, {}), /Input has no Op/],
+  [inTurn(["write", '["a" 1]'], ["cas", '["a" 1 2]']), /^h:3: cas has value .* \[key \[expected new\]\]$/],
+  ['{"meta": {}, "ops": [{"op": "get"}]}', /^h:1: has a list named ops; allowed: .* history, events or operations/],
 ])("a mistake is named: %#", (text, message) => expect(() => read(text)).toThrow(message));

@@ -209,7 +209,7 @@ describe("what is wrong, where, and what is allowed", () => {
     [
       "a key suddenly missing",
       [invoke("read"), ok("read"), invoke("read", null, { key: undefined })],
-      "h.jsonl:3: key is missing, those before are not; give a key in all operations, or in none",
+      "h.jsonl:3: key is missing, those before are not; give a key in all calls and completions",
     ],
     ["a transaction on a key", [invoke("txn", [])], 'h.jsonl:1: key of txn is "k"; allowed: null'],
     [
@@ -306,12 +306,12 @@ describe("what is wrong, where, and what is allowed", () => {
     [
       "another f",
       [invoke("write", 1), ok("read", 1)],
-      'h.jsonl:2: ok of read "k" for process 0; it must repeat what it invoked on line 1: write "k"',
+      'h.jsonl:2: ok of read "k" for process 0; it must repeat what it invoked on line 1: "f": "write", "key": "k"',
     ],
     [
       "another key",
       [invoke("read"), ok("read", 1, { key: "l" })],
-      'h.jsonl:2: ok of read "l" for process 0; it must repeat what it invoked on line 1: read "k"',
+      'h.jsonl:2: ok of read "l" for process 0; it must repeat what it invoked on line 1: "f": "read", "key": "k"',
     ],
     [
       "another key at info",

@@ -6,6 +6,7 @@ import { misplacedName, unknownCommand } from "../../src/cli/misplaced-names.ts"
 import { joinLists } from "../../src/cli/oclif.ts";
 import { planOf } from "../../src/bench/plan/plan.ts";
 import { flagsOf } from "../support/flags.ts";
+import { parseThreshold } from "../../src/bench/result/threshold.ts";
 
 const parsed = (line: string) => {
   const [name, ...words] = line.split(" ");
@@ -22,6 +23,11 @@ test.each([
   ["run --batch=1", "--set batch=1"],
   ["run --preVote --json", "--set preVote=VALUE"],
   ["run --nodes 5", "--replicas"],
+  ["run --node-count 5", "--replicas"],
+  ["run --time-limit 5", "--duration"],
+  ["test --time-limit 5", "--duration"],
+  ["test --bin ./node", "-p exec:./node"],
+  ["sweep --paper", "paxbench report results/latest --paper"],
   ["fuzz -n 5", "--replicas"],
   ["run --sim", "--transport sim"],
   ["sweep --simulated", "--transport sim"],
@@ -159,4 +165,17 @@ test("a workload's property is not blamed for another flag's error", async () =>
     "run --workload ycsb --set workload=site.ycsb.workloads.CoreWorkload --clients 0",
   );
   expect(await misplacedName(name, flags, words)).toBeUndefined();
+});
+
+test.each([
+  ["compare raft epaxos", "paxbench run -p raft,epaxos"],
+  ["run --clients 1-64", "paxbench sweep --clients 1..64"],
+  ["sweep --conflict 0..100", "--conflict 0,10%,50%,100%"],
+])("the refusal of %s shows %s", async (line, meant) => {
+  const { name, flags, words } = parsed(line);
+  expect(await misplacedName(name, flags, words)).toContain(meant);
+});
+
+test("a threshold on a bare percentile is told the two metrics that it may mean", () => {
+  expect(() => parseThreshold("p99<200ms")).toThrow(/\(did you mean response.p99, or worstSite.response.p99\?\)$/);
 });

@@ -93,8 +93,8 @@ export const engine: readonly Mutant[] = [
       },
       {
         file,
-        find: "    if (command.id === noop.id) return;\n",
-        replace: "    if (this.restoring || command.id === noop.id) return;\n",
+        find: " === noop.id) return;\n",
+        replace: " === noop.id || this.restoring) return;\n",
       },
     ],
     caughtBy: ["converged", "linearizable", "ledger"],

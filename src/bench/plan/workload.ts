@@ -3,7 +3,7 @@ import { existsSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { didYouMean } from "../../sdk/text/did-you-mean.ts";
 import { UsageError } from "../../sdk/core/errors.ts";
-import { allowedInsteadOf, type OptionValue } from "../../sdk/core/option.ts";
+import { allowedInsteadOf, type Option, type OptionValue } from "../../sdk/core/option.ts";
 import { excerpt, folded } from "../../sdk/core/spelling.ts";
 import type { Properties, Workload } from "../../sdk/core/workload.ts";
 import { builtInPlugin, listPlugins, loadWorkload, resolvePlugin } from "../../hosts/plugins/modules.ts";
@@ -84,7 +84,15 @@ const withProperties = async (
   if (named.length > 0)
     notice(`${file!}: passed over: ${named.join(", ")}${unknown.length > named.length ? ", …" : ""}`);
 
-  const [ofFile, ofFlags] = [valuesOf(filed.filter(isKnown), properties), valuesOf(typed, properties)];
+  const ofFlags = valuesOf(typed, properties);
+  const isSet = ({ name }: Property): boolean => {
+    const [key, option] = [folded(name), properties.options[folded(name)]];
+    return (
+      option !== undefined &&
+      (Object.hasOwn(ofFlags, key) || optionsSetBy(key, option, properties).some((own) => settings.has(own)))
+    );
+  };
+  const ofFile = valuesOf(filed.filter(isKnown), properties, isSet);
   const resolved = properties.resolve({ ...ofFile, ...ofFlags }, file !== undefined);
   const own = Object.entries(use.options).filter(([name]) => settings.has(name));
   const twice = own.find(([name]) => Object.hasOwn(properties.resolve(ofFlags, false), name));
@@ -96,15 +104,29 @@ const withProperties = async (
   return { ...use, options, properties: ["file", ...typed.map(({ name }) => name)] };
 };
 
-/** If a name occurs twice, the last one counts, as in Java. */
-const valuesOf = (given: readonly Property[], { options, unused }: Properties<object>): Record<string, OptionValue> => {
+/** Returns the workload's options that a property stands for. */
+const optionsSetBy = (name: string, option: Option, properties: Properties<object>): string[] => {
+  try {
+    return Object.keys(properties.resolve({ [name]: option.default }, false));
+  } catch {
+    return [];
+  }
+};
+
+/** If a name occurs twice, the last one counts, as in Java. A value may be invalid if a flag replaces it. */
+const valuesOf = (
+  given: readonly Property[],
+  { options, unused }: Properties<object>,
+  isReplaced = (_: Property) => false,
+): Record<string, OptionValue> => {
   const values: Record<string, OptionValue> = {};
-  for (const { name, text, location } of new Map(given.map((property) => [folded(property.name), property])).values()) {
+  for (const property of new Map(given.map((one) => [folded(one.name), one])).values()) {
+    const { name, text, location } = property;
     const option = options[folded(name)];
     const value = option?.parse(text);
     if (option === undefined) notice(`${location}: ${name} is not used, because ${unused[folded(name)]!}`);
     else if (value !== undefined) values[folded(name)] = value;
-    else
+    else if (!isReplaced(property))
       throw new UsageError(`${location}: ${name}=${excerpt(text, 60)}: ${allowedInsteadOf(text, option)}`).about(name);
   }
   return values;

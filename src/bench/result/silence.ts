@@ -57,14 +57,21 @@ function endOfReplies(run: Observed): number | null {
   return allWait || (isLongPause && unanswered >= Math.min(fewestLost, clients)) ? endMs : null;
 }
 
+/** This covers the whole run, including its warm-up. */
+const executedNothing = ({ unexamined = [] }: Observed): boolean => unexamined.includes("exactlyOnce");
+
 /** More time helps only if no timeout ends before a round trip, and the run had room for just a few of them. */
 const remedyOf = (run: Observed): string => {
   if (run.violations.length > 0) return fixFirst;
   if (run.latencyMs.response.count + run.failed + run.unknown === 0) return "none was sent, so use a longer --duration";
+  if (executedNothing(run) && (run.checks.agreement === true || run.latencyMs.commit.count > 0))
+    return "the protocol committed commands but executed none, so it has to call effects.execute for each of them in order";
   const tripMs = Math.max(0, ...run.sites.map(({ floorMs }) => floorMs ?? 0));
   if (Number(run.options["run.requestTimeout"] ?? run.options["requestTimeout"]) < tripMs)
     return `raise the timeouts above ${Math.ceil(tripMs)} ms`;
   if (hadFaults(run)) return "compare without faults";
+  if (executedNothing(run) && run.plugin && run.durationMs > 5 * tripMs)
+    return "the protocol executed no command, so check that its messages lead to effects.commit and effects.execute, and that its timers, which are in µs, outlast a round trip";
   if (tripMs > 0 && run.durationMs > 5 * tripMs) return "check timeouts against round trips";
   return run.latencyMs.response.count > 0 ? "try a longer --duration" : "look for a deadlock or a short timeout";
 };

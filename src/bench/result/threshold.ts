@@ -32,10 +32,14 @@ export const parseThreshold = (text: string): Threshold => {
     );
   const names = metrics.map((each) => each.name);
   const metric = metrics.find((each) => each.name === name);
-  if (metric === undefined)
-    throw new UsageError(
-      `--threshold ${text}: no metric ${name}${didYouMean(name, names)}; allowed: ${allowedOf(metrics)}`,
-    );
+  if (metric === undefined) {
+    const meant = [`response.${name}`, `worstSite.response.${name}`].filter((each) => names.includes(each));
+    const allowed =
+      meant.length > 0
+        ? ` (did you mean ${meant.join(", or ")}?)`
+        : `${didYouMean(name, names)}; allowed: ${allowedOf(metrics)}`;
+    throw new UsageError(`--threshold ${text}: no metric ${name}${allowed}`);
+  }
   return { text, metric: name, operator: operator as keyof typeof operators, bound: boundOf(text, metric, value!) };
 };
 

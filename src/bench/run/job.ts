@@ -1,4 +1,5 @@
 /** Defines one run of an experiment, and how its progress, its result or its failure is reported. */
+import { UsageError } from "../../sdk/core/errors.ts";
 import { outOfMemory, pluginFrames } from "../../sdk/core/thrown.ts";
 import type { Quorums } from "../../cluster/faults/quorums.ts";
 import { replayOf } from "../plan/replay.ts";
@@ -9,6 +10,7 @@ import { Interrupted } from "../../hosts/runtime/coordinator/coordinate.ts";
 import type { Plan, PlannedRun } from "../plan/planned.ts";
 import type { Host, Outcome, RunContext } from "./outcome.ts";
 import type { Simulator } from "./simulator.ts";
+import { refusalIn } from "../../hosts/plugins/refusals.ts";
 
 /** One run to execute. */
 export interface Job {
@@ -48,7 +50,7 @@ export class RunFailure extends Error {
 
   /** Returns the stack frames from the thread that failed, not from the one that passed the error on. */
   #frames(): string[] {
-    if (outOfMemory(this.cause) !== null) return [];
+    if (outOfMemory(this.cause) !== null || this.cause instanceof UsageError) return [];
     let origin = this.cause;
     while (origin instanceof Error && origin.cause !== undefined) origin = origin.cause;
     const stack = origin instanceof Error ? (origin.stack ?? "") : "";
@@ -65,6 +67,6 @@ export const runOn = async (host: Host, { plan, run }: Job, context: RunContext)
   try {
     return withApplicableChecks(run, await host.run(plan, run, context));
   } catch (error) {
-    throw error instanceof Interrupted ? error : new RunFailure(plan, run, error);
+    throw error instanceof Interrupted ? error : new RunFailure(plan, run, refusalIn(error) ?? error);
   }
 };

@@ -26,6 +26,7 @@ import type { Environment, LatencyCurve, Refutation, ResultFile, RunFiles, RunRe
 import { capacityResults } from "../result/capacity.ts";
 import { pairedOf } from "../result/paired.ts";
 import { csvOf } from "../result/result-csv.ts";
+import { causeOf } from "../../sdk/text/path-faults.ts";
 
 export interface Manifest {
   readonly schema: "paxbench.manifest/1";
@@ -272,7 +273,7 @@ const refutationOf = (file: string, history: RunHistory | null): KeptRun["refuta
 export const writableFolder = (flag: string, folder: string): void =>
   attempt(`${flag} ${folder}`, () => {
     makeFolder(folder);
-    accessSync(folder, constants.W_OK);
+    accessSync(`${folder}/.`, constants.W_OK); // With the dot, this also fails for a file.
   });
 
 /** Writes a file, and creates its folders. Throws a `UsageError` that names `flag` if that fails. */
@@ -337,8 +338,6 @@ const attempt = (what: string, write: () => void, allowed = "a folder that can b
     write();
   } catch (error) {
     if (error instanceof UsageError) throw error;
-    throw new UsageError(
-      `${what}: cannot write there (${(error as NodeJS.ErrnoException).code ?? String(error)}); choose ${allowed}`,
-    );
+    throw new UsageError(`${what}: cannot write there (${causeOf(error)}); choose ${allowed}`);
   }
 };

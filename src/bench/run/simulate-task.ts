@@ -7,6 +7,7 @@ import { RecordedHistory, sampleLine } from "../../check/recorded-history.ts";
 import { budgetEffectOf, HistoryBudget } from "../../cluster/client/history-budget.ts";
 import { recordingOf, type Recording } from "../../cluster/measure/recording.ts";
 import { redirectConsole } from "../../hosts/plugins/worker-console.ts";
+import { keepingRefusals } from "../../hosts/plugins/refusals.ts";
 import { loadProtocol, loadWorkload } from "../../hosts/plugins/modules.ts";
 import { withFiles } from "../../hosts/plugins/option-files.ts";
 import { profiled } from "../../hosts/runtime/node/profile.ts";
@@ -59,7 +60,7 @@ const lostWithPower = { none: "journal", wal: "life", fsync: "unsynced" } as con
 >;
 
 /** `clock` gives the real time in ms, which limits the check of the history. */
-export default async ({ plan, run, progress }: SimulateTask, clock?: () => number): Promise<SimulatedRun> => {
+const simulated = async ({ plan, run, progress }: SimulateTask, clock?: () => number): Promise<SimulatedRun> => {
   const { harness, durability, spares } = plan;
   const history = historyOf(plan) === true ? new RecordedHistory() : null;
   const lastLook = endsWithSample(plan) ? new RecordedHistory() : null;
@@ -155,3 +156,5 @@ export default async ({ plan, run, progress }: SimulateTask, clock?: () => numbe
     history: recorded && (await checkRecorded(plan, recorded, history && sample, (task) => check(task, clock))),
   };
 };
+
+export default keepingRefusals(simulated);

@@ -22,7 +22,9 @@ export const withInitial = (operations: readonly HistoryOperation[], initial: Va
   const plain = (value: Value): Value => (value === initial ? null : value);
   const replaced = <A extends Access>(access: A): A[] => {
     const { f, value, expected, result } = access;
-    if (f !== "append") return [{ ...access, value: plain(value), expected: plain(expected), result: plain(result) }];
+    if (f !== "append" && ![value, expected, result].includes(initial)) return [access];
+    if (f !== "append")
+      return [{ ...access, value: plain(value), expected: plain(expected), result: plain(result), recorded: access }];
     if (initial !== "") throw new UsageError(`--initial ${JSON.stringify(initial)}: the history appends; allowed: ""`);
     return value === "" ? [] : [access];
   };
@@ -31,14 +33,16 @@ export const withInitial = (operations: readonly HistoryOperation[], initial: Va
     if (operation.f !== "scan") return replaced(operation);
     if (operation.result === null) return [operation];
     const result = operation.result.filter(([, value]) => value !== initial);
-    return [{ ...operation, result, value: operation.value - (operation.result.length - result.length) }];
+    return [
+      { ...operation, result, value: operation.value - (operation.result.length - result.length), recorded: operation },
+    ];
   });
 };
 
-/** Returns a hint for a rejected history in which an operation saw "" or 0 before it was written, or else null. */
-export const initialHint = (operations: readonly HistoryOperation[]): string | null => {
+/** Returns "" or 0 if an operation saw that before it was written. */
+export const initialSeen = (operations: readonly HistoryOperation[]): Value | undefined => {
   // The versioned model already reads "" as an absent key.
-  if (operations.some((operation) => "version" in operation && operation.version !== undefined)) return null;
+  if (operations.some((operation) => "version" in operation && operation.version !== undefined)) return undefined;
   for (const initial of ["", 0, "0"]) {
     const written = new Map<string, number>();
     for (const operation of operations) {
@@ -50,9 +54,7 @@ export const initialHint = (operations: readonly HistoryOperation[]): string | n
         ({ key, result, expected }) =>
           (result === initial || expected === initial) && operation.returned < (written.get(key) ?? Infinity),
       );
-    const text = JSON.stringify(initial);
-    if (operations.some(isSeenEarly))
-      return `${text} is seen before it is written. If an absent key reads as that, say so: --initial ${initial === "0" ? `'${text}'` : text}`;
+    if (operations.some(isSeenEarly)) return initial;
   }
-  return null;
+  return undefined;
 };

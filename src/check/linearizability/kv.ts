@@ -1,4 +1,5 @@
 /** `kv`: the sequential specification of a key-value store, for the linearizability checker. */
+import { asRecorded } from "../history.ts";
 import { invariant } from "../../sdk/core/assert.ts";
 import type { Access, HistoryOperation, KeyOperation, ScanOperation, Value } from "../history.ts";
 import { KvMachine } from "./kv-machine.ts";
@@ -74,7 +75,8 @@ export const kv: DescribedModel<HistoryOperation> = {
     }
   },
 
-  describe(operation) {
+  describe(given) {
+    const operation = asRecorded(given);
     const known = operation.returned < Infinity && !operation.mismatch;
     const outcome = operation.mismatch ? " did not match" : "";
     switch (operation.f) {
@@ -95,6 +97,12 @@ export const kv: DescribedModel<HistoryOperation> = {
     return state instanceof Store ? showEntries(state.entries) : show(state as Value);
   },
 };
+
+/** Returns the model for a store in which an absent key reads as `initial`. */
+export const kvWith = (initial: Value): DescribedModel<HistoryOperation> => ({
+  ...kv,
+  describeState: (state) => kv.describeState(state ?? initial),
+});
 
 /**
  * Returns the state after `access`. Returns undefined if a cas fails, or if the result is `known` and does not match.

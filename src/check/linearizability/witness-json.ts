@@ -1,5 +1,5 @@
 /** Converts the witness of a linearizability violation to the JSON that results and `check --json` contain. */
-import { answerLine, callLine } from "../history.ts";
+import { answerLine, asRecorded, callLine } from "../history.ts";
 import type { HistoryOperation, KeyOperation } from "../history.ts";
 import { answerValue, callValue } from "../operation-json.ts";
 import { Store } from "./store.ts";
@@ -70,7 +70,8 @@ export const witnessJson = ({
   open: open.map(operationJson),
 });
 
-export const operationJson = (operation: HistoryOperation): OperationJson => {
+export const operationJson = (given: HistoryOperation): OperationJson => {
+  const operation = asRecorded(given);
   const { client, f, key, result, returned, calledAt, returnedAt, mismatch } = operation;
   return {
     process: client,

@@ -9,6 +9,14 @@ import type { Witness } from "./witness.ts";
 /** Only this many operations from the end of the prefix are shown. */
 const shown = 10;
 
+/** Transactions can tie hundreds of keys together. */
+const mostKeys = 4;
+
+export const keysNamed = (keys: readonly string[]): string => {
+  const named = keys.slice(0, mostKeys).map((key) => JSON.stringify(key));
+  return named.join(", ") + (keys.length > mostKeys ? ` and ${keys.length - mostKeys} more` : "");
+};
+
 /** Shows how far a valid order goes, how it ends, and what cannot follow. Operations are identified by their lines. */
 export const witnessText = (
   witness: Witness<HistoryOperation>,
@@ -27,12 +35,11 @@ export const witnessText = (
     ...columns(returned ? operation : { ...operation, returned: Infinity }),
     `→ ${model.describeState(state)}`,
   ]);
-  const name = keys.map((key) => JSON.stringify(key)).join(", ");
   const claim = exact
     ? `up to ${beforeAnswer(culprit)} there is a valid order, but none explains the reply on line ${answerLine(culprit)}`
     : `no order; one that goes up to ${beforeAnswer(culprit)} is the longest found in time`;
   return [
-    `key ${name}: ${claim}`,
+    `key ${keysNamed(keys)}: ${claim}`,
     section(end.length < prefix.length ? `order, the last ${end.length} of ${prefix.length}` : "order", placed),
     `state: ${model.describeState(state)}`,
     section("cannot follow", cannotFollow.map(columns)),

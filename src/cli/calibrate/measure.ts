@@ -1,5 +1,5 @@
 /** Runs the loads of `paxbench calibrate`, writes the fitted costs, and simulates the same loads with them. */
-import { existsSync, mkdtempSync, rmSync } from "node:fs";
+import { existsSync, statSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, extname, join, resolve } from "node:path";
 import type { CostFile } from "../../bench/plan/cost-file.ts";
@@ -47,7 +47,7 @@ interface CalibrateFlags extends RunFlags {
 /** Returns null if a run failed or was interrupted. */
 export const measureCosts = async (command: Command, flags: CalibrateFlags): Promise<CalibrateResult | null> => {
   const { out = `costs-${flags.transport}.yaml`, clients, quiet, paired: _, "test-repeat": tests, ...given } = flags;
-  if (existsSync(out)) throw new UsageError(`--out ${out}: the file exists; name a new file`);
+  if (statSync(out, { throwIfNoEntry: false })) throw new UsageError(`--out ${out}: the file exists; name a new file`);
   const starts = wholeNumber("--test-repeat", tests, 1, inputLimits.repeats);
   const points = await planCalibration({ ...given, clients: "1" }, loadsOf(clients), process.cwd(), starts);
   writableFolder("--out", dirname(resolve(out))); // fail now, not after minutes of measuring

@@ -1,12 +1,12 @@
 /** Implements `paxbench check` for the model of a key-value store. */
 import { basename } from "node:path";
 import { checkHistory } from "../../check/check-history.ts";
-import { initialHint, initialOf, withInitial } from "../../check/foreign/initial.ts";
+import { initialOf, withInitial } from "../../check/foreign/initial.ts";
 import { fieldMapOf, Names } from "../../check/foreign/names.ts";
-import { nilHint, withoutNilReads } from "../../check/foreign/nil.ts";
+import { withoutNilReads } from "../../check/foreign/nil.ts";
 import { HistoryReader } from "../../check/history-reader.ts";
 import type { HistoryOperation } from "../../check/history.ts";
-import { kv } from "../../check/linearizability/kv.ts";
+import { kvWith } from "../../check/linearizability/kv.ts";
 import type { Limits } from "../../check/linearizability/limits.ts";
 import {
   operationJson,
@@ -22,6 +22,7 @@ import type { SequentialWitness } from "../../check/sequential/check.ts";
 import { UsageError } from "../../sdk/core/errors.ts";
 import { counted, plainest, showVerdict, unread, writeLines, type CheckRequest } from "./verdict.ts";
 import type { Command } from "../command.ts";
+import { hintOn } from "./hints.ts";
 import { readHistories } from "./history-files.ts";
 import { bar, type ProgressLine } from "../progress.ts";
 
@@ -68,17 +69,22 @@ export const checkOperationFiles = async (
   const { files, guarantee, origin, html } = request;
   const started = limits.clock();
   const isSequential = guarantee.consistency === "sequential";
-  const { reader, stopped, operations, readAs, hintOf } = read(request, limits, line);
+  const { reader, stopped, operations, readAs, initial } = read(request, limits, line);
   const { invoked, failures, isCut, faults } = reader;
   const keys = reader.keys.length;
   let order: readonly HistoryOperation[] | undefined;
+  const historyOf = (some: readonly HistoryOperation[]) => ({
+    isCut,
+    isForeign: origin === "foreign",
+    operations: () => ({ operations: some, failures }),
+  });
   const verdict =
     stopped === undefined
       ? checkHistory(
-          { isCut, isForeign: origin === "foreign", operations: () => ({ operations, failures }) },
+          historyOf(operations),
           guarantee,
           { ...limits, progress: (share) => line.show(`${bar(share)}  ${invoked} operations on ${keys} keys`) },
-          { onOrder: request["print-order"] ? (found) => void (order = found) : undefined },
+          { initial, onOrder: request["print-order"] ? (found) => void (order = found) : undefined },
         )
       : { ...unread(stopped), undecidedKeys: reader.keys };
   line.clear();
@@ -101,10 +107,11 @@ export const checkOperationFiles = async (
       command,
       "--html",
       html,
-      timelinePage(viewOf(witness, kv), { source, operations: invoked, keys, faults }),
+      timelinePage(viewOf(witness, kvWith(initial)), { source, operations: invoked, keys, faults }),
     );
   }
-  const hint = holds === false ? hintOf() : null;
+  const check = (some: readonly HistoryOperation[]) => checkHistory(historyOf(some), guarantee, limits);
+  const hint = holds === false ? hintOn(verdict, { request, reader, operations, check }) : null;
   const idle = neverSucceeded(verdict.counts);
   if (holds === true && idle !== null && idle !== provesNothing) command.log(idle);
   if (readAs !== plainest) command.log(`${holds === false ? "\n" : ""}read as ${readAs}`);
@@ -151,12 +158,11 @@ const read = (request: CheckRequest, { deadline }: Limits, line: ProgressLine) =
   const initial = request.initial === undefined ? null : initialOf(request.initial);
   const informative = nil === "any" ? withoutNilReads(reader.operations) : reader.operations;
   const operations = initial === null ? informative : withInitial(informative, initial);
-  const mayBeOfKnossos = nil === undefined && /EDN|Jepsen/.test(reader.form);
   return {
     reader,
     stopped,
     operations,
     readAs: `${reader.form}${nil === "any" ? "; a read of nil fits any state" : ""}${initial === null ? "" : `; ${JSON.stringify(initial)} is absent`}`,
-    hintOf: () => initialHint(operations) ?? (mayBeOfKnossos ? nilHint(informative) : null),
+    initial,
   };
 };

@@ -1,5 +1,5 @@
 /** Decides which histories `paxbench check` reads, and what it checks them for. */
-import { accessSync, constants, existsSync, statSync } from "node:fs";
+import { accessSync, constants, statSync } from "node:fs";
 import { dirname } from "node:path";
 import type { Guarantee } from "../../check/check-history.ts";
 import { isolationLevels, transactionModels, type TransactionModel } from "../../check/serializability/models.ts";
@@ -13,6 +13,7 @@ import { historiesAt, isOfRun, runsAt } from "./history-files.ts";
 import type { CheckResult, SequentialResult } from "./operations.ts";
 import type { TransactionsResult } from "./transactions.ts";
 import { checkFailed, type CheckRequest, keyValueLevels } from "./verdict.ts";
+import { causeOf } from "../../sdk/text/path-faults.ts";
 
 const mebibyte = 2 ** 20;
 
@@ -114,13 +115,13 @@ const clock = (): number => performance.now();
 
 /** Fails before the work instead of after it. An existing file will be overwritten. */
 const mustBeWritable = (file: string): void => {
-  const target = existsSync(file) ? file : dirname(file);
+  const stats = statSync(file, { throwIfNoEntry: false });
   try {
-    accessSync(target, constants.W_OK);
+    accessSync(stats ? file : `${dirname(file)}/.`, constants.W_OK);
   } catch (error) {
     throw new UsageError(
-      `--html ${file}: cannot write there (${(error as NodeJS.ErrnoException).code ?? String(error)}); name a file in a folder that can be written`,
+      `--html ${file}: cannot write there (${causeOf(error)}); name a file in a folder that can be written`,
     );
   }
-  if (target === file && statSync(file).isDirectory()) throw new UsageError(`--html ${file}: is a folder; name a file`);
+  if (stats?.isDirectory()) throw new UsageError(`--html ${file}: is a folder; name a file`);
 };

@@ -4,6 +4,7 @@
  * engine makes the request take effect once. Like a replica, a client has no I/O and no clock of its own.
  */
 import { InvariantError } from "../../sdk/core/assert.ts";
+import { faultInDraw } from "../../sdk/core/bad-operation.ts";
 import { UsageError } from "../../sdk/core/errors.ts";
 import type { Micros, ReplicaId } from "../../sdk/core/ids.ts";
 import { isOperation, type Operation, type OperationResult } from "../../sdk/core/operation.ts";
@@ -59,15 +60,10 @@ export const noWorkload: OperationSource = {
   },
 };
 
-const invalidDraw = (draw: unknown, request: number): UsageError =>
-  new UsageError(
-    `the workload's next(${request}) returned ${JSON.stringify(draw)}; allowed: { operation, shared }, a txn with operations`,
-  );
-
 /** Returns the workload's next operation. Throws a `UsageError` if that is invalid. */
 export const drawFrom = (source: OperationSource, request: number): Draw => {
   const draw = source.next(request);
-  if (!isOperation(draw?.operation)) throw invalidDraw(draw, request);
+  if (!isOperation(draw?.operation)) throw new UsageError(`the workload's next(${request}): ${faultInDraw(draw)}`);
   return draw;
 };
 

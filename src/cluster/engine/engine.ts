@@ -33,10 +33,24 @@ import { replicaOf } from "./replica.ts";
 import { requestsOf, type Request } from "../../sdk/core/request.ts";
 import { Executor } from "./executor.ts";
 import { partsOf } from "./turn.ts";
-import { writeMessage, writeRecord } from "../../sdk/core/bad-field.ts";
+import { mustBe, writeMessage, writeRecord } from "../../sdk/core/bad-field.ts";
 
 /** The operation of a membership change, which leaves the state machine as it is. */
 const nothing: Operation = { type: "txn", operations: [] };
+
+/** Plug-ins are not type-checked, so these two validate the arguments of their effects. */
+const idIn = (call: string, command: Command): CommandId => {
+  const id = (command as Command | undefined)?.id;
+  if (typeof id === "number") return id;
+  throw new TypeError(`${call}: command${mustBe("a whole command, as onRequest gets it", command)}`);
+};
+
+const setIn = (to: ReplicaSet): ReplicaSet => {
+  if (typeof to === "number") return to;
+  throw new TypeError(
+    `broadcast(to, message): to${mustBe("a set of replicas, such as env.others or replicaSetOf makes", to)}`,
+  );
+};
 
 export class Engine implements Required<Effects<Tagged, Tagged, string>> {
   readonly ahead: Outbox<Tagged>;
@@ -92,9 +106,9 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
     if (settings.incarnation > 0) observer.reached?.("restart");
     this.ahead = {
       send: (to, message) =>
-        to === this.#env.self ? this.#loopback.push(message) : this.#transmitTo(to, this.#encode(message)),
+        to === this.#env.self ? this.#loopback.push(message) : this.#transmit(this.#only(to), this.#encode(message)),
       broadcast: (to, message) => {
-        if (to === noReplicas) return;
+        if (setIn(to) === noReplicas) return;
         if (hasReplica(to, this.#env.self)) this.#loopback.push(message);
         this.#transmit(to, this.#encode(message));
       },
@@ -273,11 +287,11 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
   send(to: ReplicaId, message: Tagged): void {
     if (this.#persisted !== this.#durable) this.#held.add(this.#persisted, this.#only(to), message);
     else if (to === this.#env.self) this.#loopback.push(message);
-    else this.#transmitTo(to, this.#encode(message));
+    else this.#transmit(this.#only(to), this.#encode(message));
   }
 
   broadcast(to: ReplicaSet, message: Tagged): void {
-    if (to === noReplicas) return;
+    if (setIn(to) === noReplicas) return;
     if (this.#persisted === this.#durable) this.ahead.broadcast(to, message);
     else this.#held.add(this.#persisted, (to & this.#env.everyone) as ReplicaSet, message);
   }
@@ -296,7 +310,7 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
   }
 
   setTimer(timer: string, delay: Micros): void {
-    if (!(delay >= 0)) throw new RangeError(`setTimer("${timer}", ${delay}): a delay is a time from 0 on, in µs`);
+    if (!(delay >= 0)) throw new RangeError(`setTimer(timer, delay): delay${mustBe("a time from 0 on, in µs", delay)}`);
     this.#host.setTimer(this.#timerNumber(timer), Math.round(delay));
   }
 
@@ -307,19 +321,21 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
   forward(to: ReplicaId, command: Command): void {
     if (to === this.#env.self)
       throw new RangeError(`forward to ${to}, which is this replica; forward only to other replicas`);
-    this.#executor.confChanges.passed(command.id);
+    this.#executor.confChanges.passed(idIn("forward(to, command)", command));
     this.#transmitTo(to, writeForwarded(this.#host.frame(), "forward", command));
   }
 
   commit(position: number, command: Command, attributes?: Attributes): void {
+    if (typeof position !== "number")
+      throw new TypeError(`commit(position, command): position${mustBe("a number, such as a slot", position)}`);
     if (attributes !== undefined && !Array.isArray(attributes.deps))
       throw new TypeError("commit: attributes are a seq and deps, or none");
-    this.#observer.decided(position, command.id, attributes ?? null);
+    this.#observer.decided(position, idIn("commit(position, command)", command), attributes ?? null);
     this.#waiting.decided(command);
   }
 
   execute(command: Command, answers?: boolean): void {
-    if (command.id === noop.id) return;
+    if (idIn("execute(command)", command) === noop.id) return;
     if (this.#isWitness) return this.#observer.violated(`a witness executes ${commandName(command.id)}`, "ledger");
     if (isMerged(command.id)) return this.#executeParts(command, answers);
     // The protocol has put these reads into its log.
@@ -377,7 +393,7 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
   }
 
   reject(command: Command): void {
-    this.#executor.confChanges.passed(command.id);
+    this.#executor.confChanges.passed(idIn("reject(command)", command));
     const origin = originOf(command.id);
     if (origin !== this.#env.self)
       return this.#transmitTo(origin, writeForwarded(this.#host.frame(), "reject", command));
@@ -488,7 +504,7 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
 
   #only(to: ReplicaId): ReplicaSet {
     if (!(to >= 0 && to < this.#env.replicas))
-      throw new RangeError(`no replica ${to}: there are 0 to ${this.#env.replicas - 1}`);
+      throw new RangeError(`the receiver${mustBe(`a replica's number in 0..${this.#env.replicas - 1}`, to)}`);
     return withReplica(noReplicas, to);
   }
 
@@ -498,7 +514,6 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
 
   /** Ignores this replica, and bits of `to` beyond the last replica. */
   #transmit(to: ReplicaSet, frame: Writer): void {
-    if (typeof to !== "number") throw new TypeError(`no set of replicas: ${String(to)}; replicaSetOf makes one`);
     this.#host.transmit((to & this.#env.others) as ReplicaSet, frame.bytes, frame.start, frame.length);
   }
 

@@ -3,6 +3,7 @@
  * data, because they cross threads.
  */
 import { redirectConsole } from "../../hosts/plugins/worker-console.ts";
+import { keepingRefusals } from "../../hosts/plugins/refusals.ts";
 import { loadProtocol, loadWorkload } from "../../hosts/plugins/modules.ts";
 import { withFiles } from "../../hosts/plugins/option-files.ts";
 import { statesOf } from "../../hosts/sim/coverage.ts";
@@ -125,7 +126,7 @@ const subjectOf = async (spec: SubjectSpec): Promise<Subject> => {
   };
 };
 
-export default async ({
+const fuzzed = async ({
   subject: spec,
   seeds,
   limits: given,
@@ -173,6 +174,8 @@ export default async ({
   }
   return ranges;
 };
+
+export default keepingRefusals(fuzzed);
 
 /**
  * Returns the runs of a seed. Unless the limits say otherwise, it runs in `short`, `time` and `steps`, some seeds again with

@@ -2,6 +2,7 @@
  * Runs a task in the pool, and ends it if a protocol does not return from a step. It also reports a protocol that
  * exhausts the memory or ends its thread.
  */
+import { refusalIn } from "../../hosts/plugins/refusals.ts";
 import type { Piscina } from "piscina";
 import type { FuzzTask, FuzzTaskResult } from "./task.ts";
 
@@ -41,8 +42,10 @@ export const runWithWatchdog = async (
         kind: "hang",
         why: `no end after ${timeout / 1000} s of real time: a step that does not return, or far too many steps`,
       };
-    if (runs === 0) throw error;
-    return { index, kind: "exception", why: `the thread of the run ended: ${String(error)}` };
+    // A mistake in the workload says nothing about the protocol.
+    const refusal = refusalIn(error);
+    if (runs === 0 || refusal?.keys.includes("workload")) throw refusal ?? error;
+    return { index, kind: "exception", why: `the thread of the run ended: ${String(refusal ?? error)}` };
   } finally {
     clearInterval(watch);
   }

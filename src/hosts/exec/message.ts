@@ -25,6 +25,8 @@ export const messageOf = (line: string): Message => {
   try {
     parsed = JSON.parse(line) as typeof parsed;
   } catch {
+    if (/^\s*\{.*\}\s*\{/.test(line))
+      throw new Misbehaviour("it has two messages; expected: one on each line, so threads that print need a lock");
     throw new Misbehaviour("it is not JSON; expected: one message on each line, and logs on standard error");
   }
   const { src, dest, body } = parsed ?? {};

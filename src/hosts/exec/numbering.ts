@@ -7,8 +7,11 @@ import type { Workload } from "../../sdk/core/workload.ts";
 
 /** A longer value stays that long, and is sent as a string. */
 const maxNumberedBytes = 64;
-/** Values begin here, so that they stand out from terms and ids in a node's log. */
-const firstValue = 1_000_000;
+/**
+ * Values begin here, so that they stand out from terms and ids in a node's log. From a million on, Go and C print a float with an
+ * exponent, and Go decodes JSON's numbers as floats.
+ */
+const firstValue = 1000;
 /** A `cas` can expect at least this many of the latest values. */
 const remembered = 2 ** 15;
 

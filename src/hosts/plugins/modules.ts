@@ -14,10 +14,12 @@ import type { Option } from "../../sdk/core/option.ts";
 import type { Protocol } from "../../sdk/core/protocol.ts";
 import { type ReadKind } from "../../sdk/core/read-kind.ts";
 import { spelled } from "../../sdk/core/spelling.ts";
+import { filesOfPlugins } from "../../sdk/core/thrown.ts";
 import type { Workload } from "../../sdk/core/workload.ts";
 import { readText } from "../../sdk/text/file.ts";
 import { refuseExec } from "./alias.ts";
 import { firstRelease } from "./first-release.ts";
+import { guarded } from "./guarded-workload.ts";
 import { protocolSets } from "./protocol-sets.ts";
 import {
   codec,
@@ -185,19 +187,21 @@ export const accepts = (protocol: Protocol, options: object, replicas: number, r
 export const ofMachine = "#machine";
 
 /** Imports a workload and validates its fields. May throw a `UsageError`. */
-export const loadWorkload = async (url: string): Promise<Workload> =>
-  url.endsWith(ofMachine)
-    ? (await import("./machine.ts")).loadWorkloadOfMachine(url)
-    : ((await loadDefault("workload", url, {
-        name: text,
-        summary: text,
-        source: text,
-        options,
-        model: optional(transactionModel),
-        splits: optional(method),
-        prepare: optional(method),
-        create: method,
-      })) as Workload);
+export const loadWorkload = async (url: string): Promise<Workload> => {
+  if (url.endsWith(ofMachine)) return (await import("./machine.ts")).loadWorkloadOfMachine(url);
+  const workload = (await loadDefault("workload", url, {
+    name: text,
+    summary: text,
+    source: text,
+    options,
+    model: optional(transactionModel),
+    splits: optional(method),
+    prepare: optional(method),
+    create: method,
+  })) as Workload;
+  // The built-in ones are type-checked.
+  return isBuiltIn(url) ? workload : guarded(workload, locationOf(url));
+};
 
 // --- Finding. ---
 
@@ -273,13 +277,15 @@ const resolveFrom = (specifier: string, folder: string): string => {
 
 // --- Loading. ---
 
+const locationOf = (url: string): string => (url.startsWith("file:") ? fileURLToPath(url) : url);
+
 /** Imports a module and validates its default export against `shape`. May throw a `UsageError`. */
 export const loadDefault = async (
   kind: ModuleKind,
   url: string,
   shape: Readonly<Record<string, Rule>>,
 ): Promise<unknown> => {
-  const where = url.startsWith("file:") ? fileURLToPath(url) : url;
+  const where = locationOf(url);
   let module: { readonly default?: unknown };
   try {
     module = (await imported(url)) as typeof module;
@@ -298,6 +304,7 @@ export const loadDefault = async (
   // Plain objects and the readers of results drop this key, so such an option would never get its value.
   if (isObject(found) && isObject(found["options"]) && Object.hasOwn(found["options"], "__proto__"))
     throw new UsageError(`${where}: has an option named __proto__; rename it`);
+  if (isObject(found) && typeof found["create"] === "function") filesOfPlugins.set(found["create"], where);
   return found;
 };
 

@@ -47,13 +47,15 @@ const verdictOf = (run: RunResult): readonly [mark: "✓" | "✗" | "?", text: s
 };
 
 const doubts = (run: RunResult): string[] => {
+  const quorum = lostQuorum(run) ? ["the quorum was lost"] : [];
+  // The other doubts would follow from this one.
+  if (run.completed === 0) return [...quorum, "no request got a reply in the measured time"];
   const history = run.warnings.filter(({ rule }) => rule === "history");
   const skips = skippedChecks(run).filter(
     (skip) => skip.applies && !needsSimulator(skip) && skip.why !== "not decided",
   );
   return [
-    ...(lostQuorum(run) ? ["the quorum was lost"] : []),
-    ...(run.completed === 0 ? ["no request got a reply in the measured time"] : []),
+    ...quorum,
     ...history.map(withoutRule),
     ...[...Map.groupBy(skips, ({ why }) => why)].map(
       ([why, own]) =>

@@ -41,9 +41,13 @@ const faultIn = (codec: Codec<unknown>, value: unknown, path: string): string | 
       const fault = faultIn(inner, part, path + step);
       if (fault !== null) return fault;
     }
-    return `${subject} must be ${shape.expected}, but is ${valueText(value)}`;
+    return subject + mustBe(shape.expected, value);
   }
 };
+
+/** Returns the rest of a sentence that begins with the name of a field or an argument. */
+export const mustBe = (expected: string, value: unknown): string =>
+  ` must be ${expected}, but is ${value === undefined ? "missing" : valueText(value)}`;
 
 const valueText = (value: unknown): string => {
   if (typeof value === "string") return JSON.stringify(excerpt(value));

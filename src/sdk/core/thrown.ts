@@ -2,6 +2,9 @@
 
 const home = new URL("../../../", import.meta.url).href;
 
+/** The file of each loaded plug-in, for mistakes that leave no frame of it. The key is its `create`, which copies of it share. */
+export const filesOfPlugins = new WeakMap<object, string>();
+
 /** Returns whether a part of a stack names a file of the harness, which the npm package runs from dist/. */
 export const namesHarness = (stack: string): boolean =>
   stack.includes(`${home}src/`) || stack.includes(`${home}dist/src/`);

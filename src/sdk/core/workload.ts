@@ -2,6 +2,7 @@
  * The contract of a workload, which generates each client's operations. It does no I/O, and takes its randomness from
  * `ClientEnv`.
  */
+import { mustBe } from "./bad-field.ts";
 import { BytePool } from "./byte-pool.ts";
 import type { Operation, OperationResult } from "./operation.ts";
 import type { Option, Options, OptionValue } from "./option.ts";
@@ -126,17 +127,22 @@ export const decimal = (number: number): string => {
   return decimal(thousands) + threeDigits[number - 1000 * thousands]!;
 };
 
+const listOfKeys = (call: string, keys: readonly string[]): readonly string[] => {
+  if (Array.isArray(keys)) return keys;
+  throw new TypeError(`${call}: keys${mustBe('a list, such as ["k"]', keys)}`);
+};
+
 /** Returns a read of these keys: a `get` for one key, or a transaction for several. */
 export const readOf = (keys: readonly string[]): Operation =>
   keys.length === 1
     ? { type: "get", key: keys[0]! }
-    : { type: "txn", operations: keys.map((key) => ({ type: "get", key })) };
+    : { type: "txn", operations: listOfKeys("readOf", keys).map((key) => ({ type: "get", key })) };
 
 /** Returns a write of `value` to these keys: a `put` for one key, or a transaction for several. */
 export const writeOf = (keys: readonly string[], value: Uint8Array): Operation =>
   keys.length === 1
     ? { type: "put", key: keys[0]!, value }
-    : { type: "txn", operations: keys.map((key) => ({ type: "put", key, value })) };
+    : { type: "txn", operations: listOfKeys("writeOf", keys).map((key) => ({ type: "put", key, value })) };
 
 /**
  * Returns `client.sequence` in ASCII, padded with dots to `length` bytes. It is longer only if the digits do not fit.
@@ -156,6 +162,7 @@ export const pooledValue = (client: number, sequence: number, length: number): U
   const clientDigits = digitsOf(client);
   const digits = clientDigits + 1 + digitsOf(sequence);
   const size = Math.max(length, digits);
+  if (!(size > 0)) throw new TypeError(`the length of a value${mustBe("a number of bytes", length)}`);
   const start = pool.allocate(size);
   const { bytes } = pool;
   writeDigits(bytes, start + clientDigits, client);

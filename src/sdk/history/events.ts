@@ -67,6 +67,8 @@ export const isLocking = (f: unknown): boolean => locking.has(f);
 export class Events {
   /** Notes for the user about how the input was interpreted. */
   readonly remarks = new Set<string>();
+  /** This is true once a transaction has had one of Elle's lists of numbers. */
+  hasLists = false;
   /** For each key that looks like a number or a list, whether it was written as a string. */
   readonly #isString = new Map<string, boolean>();
   readonly #isTransactional: boolean;
@@ -97,6 +99,14 @@ export class Events {
       [key, value] = value;
       this.remarks.add("values are [key value]");
     }
+    if (
+      f === "cas" &&
+      wordOf(type) === "invoke" &&
+      (key ?? null) === null &&
+      Array.isArray(value) &&
+      value.length === 3
+    )
+      reject(`cas has value ${json(value)}; allowed: [expected new], or with a key [key [expected new]]`);
     if (locking.has(f)) {
       [f, value] = ["cas", locking.get(f)];
       this.remarks.add('acquire and release are a cas to and from "held"');
@@ -114,6 +124,7 @@ export class Events {
     const elements = f === "append" && typeof value === "number" ? [value] : f === "read" ? value : null;
     if (!Array.isArray(elements) || !elements.every(Number.isFinite))
       return micro.length === 2 ? [f, key] : [f, key, value];
+    this.hasLists = true;
     this.remarks.add('a list [1 2] is the text "1,2,"');
     return [f, key, elements.length === 0 ? null : `${elements.join(",")},`];
   }

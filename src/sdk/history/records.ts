@@ -41,6 +41,14 @@ const listIn = (object: Fields): string | undefined => {
   return Array.isArray(list) && list.every(isMapping) ? name : undefined;
 };
 
+/** No flag could help with a list of operations under another name, so the refusal must not suggest one. */
+export const refuseOtherList = (name: string, value: unknown): void => {
+  if (hasMappings(value))
+    reject(
+      `has a list named ${excerpt(name)}; allowed: the operations alone, or in a list named history, events or operations, as in {"operations": […]}`,
+    );
+};
+
 const operationOf = (value: unknown): Fields =>
   isMapping(value) ? value : reject(`${json(value)} is not an operation; ${allowed}`);
 

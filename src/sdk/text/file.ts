@@ -7,6 +7,7 @@ import { UsageError } from "../core/errors.ts";
 import { inputLimits } from "../core/limits.ts";
 import { mebibyte } from "../core/option.ts";
 import { LineDecoder, utf16Of } from "./encoding.ts";
+import { causeOf } from "./path-faults.ts";
 
 const chunkBytes = 2 ** 16;
 const [lineFeed, carriageReturn] = [10, 13];
@@ -152,17 +153,10 @@ function* chunksOf(file: string, maxBytes: number): Generator<Buffer, void> {
 const tooLarge = (what: string, maxBytes: number): UsageError =>
   new UsageError(`${what} is too large; allowed: ${maxBytes / mebibyte} MiB`);
 
-const causes: Readonly<Record<string, string>> = {
-  ENOENT: "there is no such file",
-  EISDIR: "it is a folder, not a file",
-  EACCES: "this user may not read it",
-};
-
 const reading = <T>(file: string, read: () => T): T => {
   try {
     return read();
   } catch (error) {
-    const { code = String(error) } = error as NodeJS.ErrnoException;
-    throw new UsageError(`cannot read ${file}: ${causes[code] ?? code}`);
+    throw new UsageError(`cannot read ${file}: ${causeOf(error)}`);
   }
 };

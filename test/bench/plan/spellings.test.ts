@@ -107,4 +107,14 @@ describe("YCSB's properties", () => {
     ["minscanlength=200", /at most 100, the longest scan/],
     ['{"f": "read"}', /has no property of ycsb/],
   ])("%s is refused", (content, message) => expect(ycsb(`file=${saved(content)}`)).rejects.toThrow(message));
+
+  test.each([
+    ["recordcount=200000000", "recordcount=1000", { records: 1000 }],
+    ["recordcount=0", "records=1000", { records: 1000 }],
+    ["requestdistribution=other", "request=uniform", { request: "uniform" }],
+  ])("%s is not validated if --set has %s, and is otherwise", async (content, setting, expected) => {
+    const file = `file=${saved(content)}`;
+    expect((await ycsb(file, setting)).workload.options).toMatchObject(expected);
+    await expect(ycsb(file, "fieldcount=2")).rejects.toThrow(content);
+  });
 });

@@ -243,6 +243,24 @@ test("a run that ended before its first request needs more time, whatever its ro
     expect(text).toContain("none was sent, so use a longer --duration");
 });
 
+test.each([
+  [true, /committed commands but executed none/],
+  ["unknown", /executed no command, so check that its messages lead to effects.commit/],
+])("a protocol that executes nothing is told so, if its decisions are %s", (agreement, advice) => {
+  const latencyMs = { response: noLatency, commit: noLatency, execute: noLatency };
+  const checks = { ...run(0).checks, agreement };
+  const own = {
+    completed: 0,
+    unknown: 30,
+    durationMs: 9000,
+    plugin: true,
+    unexamined: ["exactlyOnce"],
+    checks,
+    latencyMs,
+  };
+  for (const text of textsOf(own)) expect(text).toMatch(advice);
+});
+
 test("more time is no remedy if no reply came even after the load", () => {
   const latencyMs = { ...run(0).latencyMs, response: noLatency };
   for (const text of textsOf({ completed: 0, unknown: 30, durationMs: 1, latencyMs }))

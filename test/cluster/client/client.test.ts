@@ -3,6 +3,7 @@ import { describe, expect, test } from "vitest";
 import { Client } from "../../../src/cluster/client/client.ts";
 import { Route } from "../../../src/cluster/client/route.ts";
 import { thinkOf, type Think } from "../../../src/cluster/client/think.ts";
+import { faultInDraw } from "../../../src/sdk/core/bad-operation.ts";
 
 const timeout = 2 * second;
 const done: OperationResult = { ok: true, value: null };
@@ -91,11 +92,7 @@ test.each([
   { operation: { type: "txn", operations: [] }, shared: false },
 ])("a workload that draws %j is to blame, not who would carry it out", (draw) => {
   const client = new Client(0, new Route([0]), { next: () => draw as never }, timeout, {} as never);
-  expect(() => client.start(0)).toThrow(
-    new UsageError(
-      `the workload's next(0) returned ${JSON.stringify(draw)}; allowed: { operation, shared }, a txn with operations`,
-    ),
-  );
+  expect(() => client.start(0)).toThrow(new UsageError(`the workload's next(0): ${faultInDraw(draw)}`));
 });
 
 describe("without a reply", () => {

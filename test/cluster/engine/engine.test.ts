@@ -314,8 +314,19 @@ describe("the contract", () => {
       new RangeError("forward to 0, which is this replica; forward only to other replicas"),
     );
     expect(() => effects.broadcast([1, 2] as never, word(1))).toThrow(
-      /^no set of replicas: 1,2; replicaSetOf makes one$/,
+      /to must be a set of replicas, .* but is an array$/,
     );
+  });
+
+  test.each([
+    [(effects) => effects.commit(noop, 3), /^commit\(position, command\): position must be a number/],
+    [(effects) => effects.commit(3), /^commit\(position, command\): command must be .* but is missing$/],
+    [(effects) => effects.execute(noop.id), /^execute\(command\): command must be a whole command/],
+    [(effects) => effects.reject(7), /^reject\(command\): command must be a whole command/],
+    [(effects) => effects.send(word(1), 1), /^the receiver must be a replica's number in 0\.\.2/],
+    [(effects) => effects.broadcast(word(1)), /^broadcast\(to, message\): to must be a set of replicas/],
+  ])("an effect names the argument that is wrong: %#", (call, message) => {
+    expect(() => call(started().effects)).toThrow(message);
   });
 
   test("a timer that the protocol did not declare is refused", () => {

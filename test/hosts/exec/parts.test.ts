@@ -57,6 +57,7 @@ test.each([
   ['{"src":"n0","body":{}}', '"dest"'],
   ['{"src":"n0","dest":"n1","body":[]}', '"body"'],
   ["{'src': 'n0'}", "not JSON"],
+  ['{"src":"n0","dest":"n1","body":{}}{"src":"n0","dest":"n2","body":{}}', "two messages"],
 ])("%s is no message", (line, reason) => {
   expect(() => messageOf(line)).toThrow(reason);
 });

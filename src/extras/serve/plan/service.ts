@@ -37,6 +37,7 @@ import { duration, oneOf, wholeNumber } from "../../../bench/plan/flag-values.ts
 import { protocolOf } from "../../../bench/plan/protocols.ts";
 import { readByOf } from "../../../bench/plan/read-by.ts";
 import { evenSplits } from "../../../bench/plan/splits.ts";
+import { causeOf } from "../../../sdk/text/path-faults.ts";
 
 export interface ServeFlags extends ListenFlags, EtcdFlags, PartitionFlags, DiscoveryFlags {
   readonly protocol?: string | undefined;
@@ -362,9 +363,7 @@ const writing = (data: string, what: "made" | "written", write: () => void): voi
   try {
     write();
   } catch (error) {
-    throw new UsageError(
-      `--data ${data}: cannot be ${what} (${(error as NodeJS.ErrnoException).code}); choose a folder that can be written`,
-    );
+    throw new UsageError(`--data ${data}: cannot be ${what} (${causeOf(error)}); choose a folder that can be written`);
   }
 };
 

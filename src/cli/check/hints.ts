@@ -1,0 +1,46 @@
+/** Suggests another way to read a history, if that would remove the violation which was found. */
+import type { HistoryVerdict } from "../../check/check-history.ts";
+import { initialSeen, withInitial } from "../../check/foreign/initial.ts";
+import { nilHint, withoutNilReads } from "../../check/foreign/nil.ts";
+import type { HistoryOperation } from "../../check/history.ts";
+import type { HistoryReader } from "../../check/history-reader.ts";
+import { kv } from "../../check/linearizability/kv.ts";
+import { UsageError } from "../../sdk/core/errors.ts";
+import type { CheckRequest } from "./verdict.ts";
+
+type Operations = readonly HistoryOperation[];
+
+export interface Reading {
+  readonly request: CheckRequest;
+  readonly reader: HistoryReader;
+  readonly operations: Operations;
+  readonly check: (operations: Operations) => HistoryVerdict;
+}
+
+export function hintOn({ witness }: Pick<HistoryVerdict, "witness">, reading: Reading): string | null {
+  const { request, reader, operations, check } = reading;
+  const keysOf = kv.keysIn!(operations);
+  const keys = new Set(witness?.keys);
+  const shown = witness ? operations.filter((one) => keysOf(one).some((key) => keys.has(key))) : operations;
+  // A history may have a real violation after the one that the flag removes.
+  const helps = (reread: (operations: Operations) => Operations): boolean => {
+    try {
+      const { violations, limit, witness: next } = check(reread(shown));
+      if (violations.length === 0) return limit === undefined;
+      return next !== undefined && witness !== undefined && next.culprit.returned > witness.culprit.returned;
+    } catch (error) {
+      if (error instanceof UsageError) return false;
+      throw error;
+    }
+  };
+  const initial = request.initial === undefined ? initialSeen(shown) : undefined;
+  if (initial !== undefined && helps((some) => withInitial(some, initial))) {
+    const text = JSON.stringify(initial);
+    return `${text} is seen before it is written. If an absent key reads as that, say so: --initial ${initial === "0" ? `'${text}'` : text}`;
+  }
+  const aboutNil = request.nil === undefined && /EDN|Jepsen/.test(reader.form) ? nilHint(shown) : null;
+  if (aboutNil !== null && helps(withoutNilReads)) return aboutNil;
+  return reader.hasLists
+    ? "These transactions append to lists. --model list-append names the anomaly, and with --html draws its cycle."
+    : null;
+}
