@@ -321,6 +321,8 @@ test("a single series with a peak gets its range, and a title names its key in w
     run(0, { throughputOpsPerSec, varied: { phase2Quorum: at + 1 } }),
   );
   const result = decidedBy("throughput", runs);
-  expect(said(result)).toEqual(["The throughput of Protocol A lies between 100 ops/s and 400 ops/s."]);
+  expect(said(result)).toEqual([
+    "The throughput of Protocol A lies between 100 ops/s with phase-2 quorums of 1 and 400 ops/s with phase-2 quorums of 2.",
+  ]);
   expectTexts([answerOf(result).question, sectionsOf(sourceOf(result))[0].title], /phase-2 quorum/, /phase2Quorum/);
 });

@@ -42,6 +42,10 @@ const paxbench = (words: readonly string[]): void => {
   if (status !== 0 && !(status === 1 && words[0] === "reproduce")) throw new Error(`exit code ${status}`);
 };
 
+const isLive = (folder: string): boolean =>
+  existsSync(join(folder, "result.json")) &&
+  JSON.parse(readFileSync(join(folder, "result.json"), "utf8")).runs.some(({ simulated }: RunResult) => !simulated);
+
 /** Runs a command, and returns its result folder. */
 const resultOf = (words: readonly string[]): string => {
   const name = words.join("_").replaceAll(/[^\w.,=-]/g, "");
@@ -54,7 +58,7 @@ const resultOf = (words: readonly string[]): string => {
     return folder;
   }
   paxbench([...words, "--out", folder, ...(words[0] === "reproduce" ? [] : ["--no-report"])]);
-  if (existsSync(stored)) execFileSync("tar", ["-czf", stored, "-C", folder, "result.json", "histograms"]);
+  if (isLive(folder)) execFileSync("tar", ["-czf", stored, "-C", folder, "result.json", "histograms"]);
   return folder;
 };
 

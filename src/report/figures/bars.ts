@@ -18,15 +18,14 @@ import { advance } from "./font.ts";
 import { hover, words } from "./hover.ts";
 import { boldRatio, nameRows, spoken, widestName, wrap } from "./labels.ts";
 import { type Medium, partOf, smallestText } from "./medium.ts";
-import { joined } from "./overlap.ts";
+import { joinedBars } from "./joined-bars.ts";
 import { axisTitle, alarm, frame, ink, pooled, seriesColour } from "./theme.ts";
 import { axisOver, rangeOf } from "./value-axis.ts";
 
 interface Panel {
   readonly heading: string;
   readonly measure: Measure;
-  /** A row is labelled with its series, unless it has a label of its own. */
-  readonly entries: readonly (Entry & { readonly label?: string })[];
+  readonly entries: readonly Entry[];
 }
 
 const mostColumns = 3;
@@ -42,17 +41,8 @@ export function bars(measure: Measure, key: string | null, setting: Setting, med
       key === null ? "" : [spoken(panel, setting.series), valueNamed(key, x, setting.runs)].filter(Boolean).join(", ");
     return { heading, measure, entries };
   });
-  const rows = panels.flatMap(({ heading, entries }) => entries.map((entry) => ({ ...entry, label: heading })));
-  const isAlone = key !== null && setting.series.length === 1;
   const title = phrase(measure.title, key === null ? "" : `by ${titleOf(key, setting.runs)}`);
-  const shown = isAlone ? [{ heading: setting.series[0]!.label, measure, entries: rows }] : panels;
-  return drawn(
-    pooled(title, setting, measure),
-    shown,
-    isAlone ? 1 : distinct(points.map(({ x }) => x)).length,
-    setting,
-    medium,
-  );
+  return drawn(pooled(title, setting, measure), panels, distinct(points.map(({ x }) => x)).length, setting, medium);
 }
 
 /** The bytes leave out the transport's framing. */
@@ -65,7 +55,7 @@ export function messages(setting: Setting, medium: Medium): TopLevelSpec | null 
 
 /** The wait of a series that stopped serving would only show the length of the run, so it has no value. */
 function rowsOf({ heading, measure, entries }: Panel) {
-  return entries.flatMap(({ name: series, label, runs }) => {
+  return entries.flatMap(({ name: series, runs }) => {
     const { values, isLowerBound } = sampleOf(measure, runs);
     const stops = runs.filter((run) => hasStopped({ name: series, runs: [run] })).length;
     const isStopped = stops > 0 && isStall(measure);
@@ -75,7 +65,7 @@ function rowsOf({ heading, measure, entries }: Panel) {
     const exact = isStopped ? value : phrase(value, measure.unit);
     const text = phrase(
       heading === "" ? value : exact,
-      runs.some(hadAccident) && !(label ?? series).includes(accidentsText(runs)) ? `(${accidentsText(runs)})` : "",
+      runs.some(hadAccident) && !series.includes(accidentsText(runs)) ? `(${accidentsText(runs)})` : "",
       stops > 0 && !isStopped ? "(stopped)" : "",
       isStopped && stops < runs.length ? `(${stops} of ${runs.length})` : "",
       limited ? "(not saturated)" : "",
@@ -83,15 +73,15 @@ function rowsOf({ heading, measure, entries }: Panel) {
     const elected = isStall(measure) && electedText(runs) ? `elected: ${electedText(runs)}` : "";
     const ends = isStopped ? { median: 0, max: 0 } : { median: median(values), max: Math.max(...values) };
     const repeats = isStopped || values.length === 1 ? [] : values;
-    return { series, label, ...ends, repeats, text, exact, elected, isStopped, ...(limited && { limited }) };
+    return { series, ...ends, repeats, text, exact, elected, isStopped, ...(limited && { limited }) };
   });
 }
 
 /** Returns the bar of a row that is `step` px high. */
 const barIn = (step: number) => ({ type: "bar", height: Math.min(36, 0.68 * step) });
 
-/** The circles lie on the lower edge of a bar, so that its value can stand at its end. */
-const overlays = (width: number, bar: ReturnType<typeof barIn>) => [
+/** The circles lie on the lower edge of a bar, so that its value can stand at its end. A paper has no room for that. */
+const overlays = (width: number, bar: ReturnType<typeof barIn>, { paper }: Medium) => [
   {
     transform: [{ filter: "datum.isStopped" }],
     mark: { ...bar, color: alarm, opacity: 0.14 },
@@ -110,7 +100,7 @@ const overlays = (width: number, bar: ReturnType<typeof barIn>) => [
       fontWeight: 600,
       color: { expr: `datum.isStopped ? '${alarm}' : '${ink}'` },
     },
-    encoding: { x: { field: "median", type: "quantitative" }, text: { field: "text" } },
+    encoding: { x: { field: paper ? "max" : "median", type: "quantitative" }, text: { field: "text" } },
   },
 ];
 
@@ -128,15 +118,17 @@ function barWidth(rows: readonly Row[], columns: number, { width }: Medium): num
   return Math.round(Math.max(70, Math.min(room, ...fitting.filter((one) => one > 0))));
 }
 
-/** Series that would have the same bars in all panels share a row. */
+/** Gives each panel its rows. A single series, or several with the same bars, has one panel with a row for each point. */
 function joinedRows(panels: readonly Panel[], whole: Setting) {
   const each = panels.flatMap((panel, index) => rowsOf(panel).map((row) => ({ ...row, index })));
-  const { points, ...shared } = joined(each, whole, ({ index, text, elected, repeats }) => [
-    `${index} ${text} ${elected}`,
-    ...repeats.map(Math.log),
-  ]);
-  const rows = points.map((row) => ({ ...row, label: row.label ?? row.series }));
-  const all = panels.map((panel, index) => ({ ...panel, rows: rows.filter((row) => row.index === index) }));
+  const { rows: kept, ...shared } = joinedBars(each, whole, ({ index, text, elected, repeats }) =>
+    [index, text, elected, ...repeats.map((value) => value.toPrecision(2))].join(),
+  );
+  const isAlone = shared.series.length === 1 && panels[0]!.heading !== "";
+  const rows = kept.map((row) => ({ ...row, label: isAlone ? panels[row.index]!.heading : row.series }));
+  const all = isAlone
+    ? [{ ...panels[0]!, heading: shared.series[0]!.label, rows }]
+    : panels.map((panel, index) => ({ ...panel, rows: rows.filter((row) => row.index === index) }));
   const notes = [
     ...(rows.some(({ repeats }) => repeats.length > 0) ? ["Bars show the median, and circles the single runs."] : []),
     ...(rows.some(({ isStopped }) => isStopped)
@@ -152,7 +144,7 @@ function drawn(title: string, panels: Panel[], across: number, whole: Setting, m
   const { rows, all, series, setting, notes } = joinedRows(panels, whole);
   if (rows.length === 0) return null;
   const labels = distinct(rows.map(({ label }) => label));
-  const isStacked = medium.paper || labels.length * all.length <= mostStacked;
+  const isStacked = medium.paper || all.length === 1 || labels.length * all.length <= mostStacked;
   const columns = isStacked ? 1 : Math.ceil(across / Math.ceil(across / mostColumns));
   const hasAxis = columns <= 2;
   const { y, height } = nameRows(labels, medium, Math.ceil(all.length / columns));
@@ -191,7 +183,7 @@ function drawn(title: string, panels: Panel[], across: number, whole: Setting, m
           mark: { ...bar, opacity: { expr: "datum.limited ? 0.45 : 1" }, ...tip },
           encoding: { x: hasAxis && !isRepeatedBelow ? x : { ...x, axis: null }, color },
         },
-        ...overlays(width, bar),
+        ...overlays(width, bar, medium),
       ],
     };
   });

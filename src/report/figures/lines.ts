@@ -8,28 +8,33 @@ import { alarm, ink, seriesColour, seriesStyle } from "./theme.ts";
 const markWidth = 7.5;
 const lineWidth = 2;
 
+/** Each curve of a shared line draws this many px in its turn; see overlap.ts. */
+const turnLength = 9;
+
 type Legend = ReturnType<typeof lineLegend> | null;
 
 export function lineLayer(series: readonly Series[], legend: Legend, encoding: object = {}, tip = {}) {
-  const style = { color: { ...seriesColour(series), legend }, strokeDash: seriesStyle(series, "dash") };
+  const own = seriesStyle(series, "dash").value.expr;
+  const strokeDash = { value: { expr: `datum.turns ? [${turnLength}, ${turnLength} * (datum.turns - 1)] : ${own}` } };
+  const strokeDashOffset = { expr: `-${turnLength} * (datum.turn || 0)` };
   return {
-    mark: {
-      type: "line" as const,
-      strokeWidth: { expr: `${lineWidth} + 1.5 * (datum.depth || 0)` },
-      strokeJoin: "round" as const,
-      ...tip,
+    mark: { type: "line" as const, strokeWidth: lineWidth, strokeJoin: "round" as const, strokeDashOffset, ...tip },
+    encoding: {
+      color: { ...seriesColour(series), legend },
+      strokeDash,
+      detail: { field: "stretch", type: "nominal" as const },
+      ...encoding,
     },
-    encoding: { ...style, detail: { field: "stretch", type: "nominal" as const }, ...encoding },
   };
 }
 
 export function markLayer(series: readonly Series[], legend: Legend, tip?: ReturnType<typeof hover>) {
   return {
-    mark: { type: "point" as const, filled: true, opacity: 1, ...tip },
+    mark: { type: "point" as const, filled: true, opacity: { expr: "datum.isLeftOut ? 0 : 1" }, ...tip },
     encoding: {
       color: { ...seriesColour(series), legend },
       shape: seriesStyle(series, "shape"),
-      size: { value: { expr: `pow((datum.width || ${markWidth}) + 4 * (datum.depth || 0), 2)` } },
+      size: { value: { expr: `pow(datum.width || ${markWidth}, 2)` } },
     },
   };
 }

@@ -17,7 +17,8 @@ import type { Medium } from "./medium.ts";
 import { layoutOf, panels } from "./panels.ts";
 import { frame, muted } from "./theme.ts";
 import { withGaps } from "../series/plotted.ts";
-import { axisOver, numericAxis, ratioRange } from "./value-axis.ts";
+import { axisOver, fractionOf, numericAxis, ratioRange } from "./value-axis.ts";
+import { inTurns } from "./overlap.ts";
 
 const notes = ["Geometric means over the starts, with 95 % confidence intervals."];
 const valueTip = `${spreadText("ratio", "low", "high", "")} + ', ' + datum.verdict`;
@@ -114,10 +115,16 @@ export function pairedOver(
   // An axis of words has no positions between its values, so intervals may stand side by side there.
   const dxOf = (label: string): number =>
     kind !== "bars" ? 0 : 8 * (series.findIndex((one) => one.label === label) - (series.length - 1) / 2);
-  const rows = chart.rows.map((row) => ({
+  const all = chart.rows.map((row) => ({
     ...row,
     panel: phrase(row.panel, against(row.baseline)),
     dx: dxOf(row.series),
+  }));
+  const range = ratioRange(all.flatMap(({ low, high }) => [low, high]));
+  const { points: rows, notes: shared } = inTurns(all, ({ panel, x, dx, ratio }) => ({
+    panel,
+    at: `${x} ${dx}`,
+    shares: [fractionOf(range, ratio)],
   }));
   const names = distinct(rows.map(({ panel }) => panel));
   const legend = lineLegend(series, medium);
@@ -141,7 +148,10 @@ export function pairedOver(
   }));
   return {
     ...body,
-    ...frame(`${title} by ${titleOf(key, setting.runs)}`, withGaps(setting, measure.of), medium, { notes, parts }),
+    ...frame(`${title} by ${titleOf(key, setting.runs)}`, withGaps(setting, measure.of), medium, {
+      notes: [...notes, ...shared],
+      parts,
+    }),
   };
 }
 

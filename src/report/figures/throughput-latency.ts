@@ -7,14 +7,14 @@ import { keysIn, thinned } from "../series/excerpt.ts";
 import { p99Measure, throughputMeasure } from "../series/measures.ts";
 import { mirrorNote } from "../series/mirror.ts";
 import type { Setting } from "../series/setting.ts";
-import { panelsOf, sweepPoints, titleOf, valuesIn } from "../series/sweep-points.ts";
+import { panelsOf, seriesOf, sweepPoints, titleOf, valuesIn } from "../series/sweep-points.ts";
 import { number } from "../text.ts";
 import { lineLegend } from "./labels.ts";
 import { boundsLayer, limitedLayer, lineLayer, markLayer } from "./lines.ts";
 import type { Medium } from "./medium.ts";
-import { joined, nested } from "./overlap.ts";
+import { inTurns } from "./overlap.ts";
 import { layoutOf, panels } from "./panels.ts";
-import { boundsNote, marksOf } from "./sweep-lines.ts";
+import { boundsNote } from "./sweep-lines.ts";
 import { anyLatency, axisTitle, frame, pooled } from "./theme.ts";
 import { withGaps } from "../series/plotted.ts";
 import { latencyOf } from "../../bench/result/metric.ts";
@@ -47,21 +47,12 @@ export function throughputLatency(axis: string, whole: Setting, medium: Medium):
   );
   const latencies = all.map(({ quantile, latency, low, high }) => [quantile, latency, low, high] as const);
   const up = rangeOver(latencies, wideLatencies);
-  const placeOf = ({ quantile, throughput, latency }: (typeof all)[number]): number[] => [
-    fractionOf(across, throughput, quantile),
-    fractionOf(up, latency, quantile),
-  ];
-  const {
-    points,
-    series,
-    setting,
-    notes: shared,
-  } = joined(all, withGaps(few, p99Measure.of), (point) => [
-    ...placeOf(point),
-    ...[point.low, point.high].map((value) => fractionOf(up, value, point.quantile)),
-    ...[point.from, point.to].map((value) => fractionOf(across, value, point.quantile)),
-    marksOf(point),
-  ]);
+  const [series, setting] = [seriesOf(all, few), withGaps(few, p99Measure.of)];
+  const { points, notes: shared } = inTurns(all, ({ quantile, load, throughput, latency }) => ({
+    panel: quantile,
+    at: load,
+    shares: [fractionOf(across, throughput, quantile), fractionOf(up, latency, quantile)],
+  }));
   const steps = distinct(points.map((point) => point.load));
   if (steps.length < 2) return null;
   const legend = lineLegend(series, medium);
@@ -75,7 +66,7 @@ export function throughputLatency(axis: string, whole: Setting, medium: Medium):
     ...layoutOf(names.length, medium),
     y: axisOver("latency", axisTitle(anyLatency, setting), up),
   };
-  const { body, parts } = panels(nested(points, placeOf), grid, medium, (y) => ({
+  const { body, parts } = panels(points, grid, medium, (y) => ({
     encoding: { x, y },
     layer: [
       lineLayer(series, legend, { order: { field: "load", type: "quantitative" } }),

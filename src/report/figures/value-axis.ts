@@ -34,8 +34,9 @@ export function rangeOf(values: Iterable<number>, most = logarithmicFrom): Range
     if (value > 0) low = Math.min(low, value);
     high = Math.max(high, value);
   }
+  // A narrow logarithmic axis would inflate a small difference, and a value at its bottom would look like zero.
   return high / low > most
-    ? { logarithmic: true, ticks: decades(low, high) }
+    ? { logarithmic: true, ticks: decades(Math.min(low, high / 10), high) }
     : { logarithmic: false, ticks: even(high || 1) };
 }
 

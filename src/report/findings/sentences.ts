@@ -120,8 +120,13 @@ export function aboutValues(metric: Metric, axis: readonly Standing[], names: re
   // The first and the last point describe a curve only if it has no peak or dip between them.
   const areEnds = names !== null && [low, high].every((value) => ends.some(({ one }) => withUnit(one) === value));
   const placed = ends.map(({ point, one }) => `${withUnit(one)} ${atValues([point], [point])}`).join(", and ");
-  const having = (value: string): string[] => own.flatMap(({ one }) => (withUnit(one) === value ? one.name : []));
-  const whose = (value: string): string => (names ? value : `${value} (${distinct(having(value)).join(", ")})`);
+  const having = (value: string) => own.filter(({ one }) => withUnit(one) === value);
+  const namesWith = (value: string): string => distinct(having(value).map(({ one }) => one.name)).join(", ");
+  // If both ends belong to the same series, their points tell them apart.
+  const whose = (value: string): string =>
+    namesWith(low) === namesWith(high)
+      ? `${value} ${atValues([having(value)[0]!.point], [having(value)[0]!.point])}`
+      : `${value} (${namesWith(value)})`;
   const values =
     low === high ? `is ${low}` : areEnds ? `is ${placed}` : `lies between ${whose(low)} and ${whose(high)}`;
   const subject = phrase(subjectOf(metric), names === null ? "" : `of ${list(names)}`);

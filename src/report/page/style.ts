@@ -49,6 +49,7 @@ pre { padding: .8rem; background: var(--shade); font-size: 13px; white-space: pr
   .small { font-size: 10px; }
   figure { margin-bottom: 4mm; }
   .wide { overflow: visible; }
+  .wide :is(th, td, .flag) { white-space: normal; }
   table { font-size: 9px; }
   th, td { padding: .2rem .35rem; }
   h2, h3 { break-after: avoid; }
@@ -117,6 +118,7 @@ body:has(.protocols input:not(:checked)) .all { display: inline; }
   .figures { gap: 0 6mm; }
   .on-wide { display: none; }
   .on-narrow { display: block; }
+  .on-narrow svg { width: 100%; }
   details::details-content { content-visibility: visible; }
   .figures h3 { font-size: 12px; }
   figcaption { font-size: 10px; }

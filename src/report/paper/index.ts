@@ -18,6 +18,8 @@ import { fitsPage, toPdf } from "./pdf.ts";
 import { paperFilesIn, sampleOf } from "./sample.ts";
 import { latexOf } from "./tabular.ts";
 import { forFigures } from "../../bench/inputs.ts";
+import { caveatsIn } from "../../bench/result/caveats.ts";
+import { distinct } from "../list.ts";
 
 /**
  * Writes the folder `paper/` of a report, and returns its files relative to the report's folder. The first
@@ -82,11 +84,12 @@ export async function renderPaper(
   }
   const runs = allRuns(sources);
   const failed = namedRuns(runs).flatMap(({ name, runs: own }) => failures(name, own));
+  const doubts = distinct(caveatsIn(namedRuns(runs)).flatMap(({ brief }) => brief ?? []));
+  const warnings = doubts.length === 0 ? [] : [`Warning: ${doubts.join("; ")}`];
   for (const table of overallTables(sources)) {
     const [title, ...terms] = table.title.split(" · ");
-    const [warnings, notes] = [true, false].map((is) => table.notes.filter((one) => one.startsWith("Warning") === is));
-    const conditions = [...terms.filter((term) => !term.endsWith("simulated")), ...notes!].join("; ");
-    addTable(table, [title!, ...origin(runs), ...warnings!, ...failed], [`Conditions: ${conditions}.`]);
+    const conditions = [...terms.filter((term) => !term.endsWith("simulated")), ...table.notes].join("; ");
+    addTable(table, [title!, ...origin(runs), ...warnings, ...failed], [`Conditions: ${conditions}.`]);
   }
   files.set("sample.tex", sampleOf(figures, tables));
 

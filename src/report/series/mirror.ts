@@ -8,7 +8,6 @@ export const mirrorsLatency = (runs: readonly RunResult[]): boolean =>
   runs.every(
     (run) =>
       !run.openLoop &&
-      !run.faults &&
       (run.limit?.by ?? "latency") === "latency" &&
       (run.simulated ? !run.costs : waitsForDistances(run)),
   );

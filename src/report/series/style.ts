@@ -126,9 +126,6 @@ export function styleOf(index: number, variant = 0): SeriesStyle {
   };
 }
 
-/** Sorts colours by their place in the palette, whose first ones differ most. */
-export const byContrast = (a: string, b: string): number => colours.indexOf(a) - colours.indexOf(b);
-
 function at<T>(list: readonly T[], index: number): T {
   return list[index % list.length]!;
 }

@@ -7,6 +7,7 @@ import { simulation } from "../../support/kinds.ts";
 import { figuresOf, resultOf, run, sectionsOf, sourceOf } from "../fixture.ts";
 import { localRun } from "../live-runs.ts";
 import { sampled } from "../../support/wide.ts";
+import { rangeOf } from "../../../src/report/figures/value-axis.ts";
 
 const sweep = (axes, runsAt, measure?) => {
   const vary = Object.entries(axes).map(([key, values]) => ({ key, values }));
@@ -37,28 +38,37 @@ sampled(test, [{}, { conflict: [0, 0.5, 1] }, { mix: ["a", "b"] }], (_, index) =
 
 const latenciesOf = ({ latencyMs, sites }) => ({ latencyMs, sites });
 
-test("equal curves are one line, which the page finds by each of their names", () => {
-  const rates = [500, 510, 540];
-  const runsAt = () => rates.map((throughputOpsPerSec, id) => run(id, { ...latenciesOf(run(0)), throughputOpsPerSec }));
-  const [first] = figuresOf(sweep({ conflict: [0, 1] }, runsAt, "throughput"));
-  const both = "Protocol A, Protocol B";
-  expect(rowsOf(first).map(({ series }) => series)).toEqual([both, "Protocol C", both, "Protocol C"]);
-  expect(metaOf(first).series.map(({ name, label }) => [name, label])).toEqual([
-    ["Protocol A", both],
-    ["Protocol B", both],
-    ["Protocol C", "Protocol C"],
-  ]);
+const turnsIn = (figure) =>
+  rowsOf(figure).map(
+    ({ series, turn, turns, isLeftOut }) =>
+      `${series.at(-1)} ${turns ? `${turn}/${turns}` : "alone"}${isLeftOut ? "" : " mark"}`,
+  );
+
+test("curves that would cover each other take turns with their dashes and marks", () => {
+  const runs = [500, 510, 300].map((throughputOpsPerSec, id) => run(id, { throughputOpsPerSec }));
+  const [first] = figuresOf(sweep({ conflict: [0, 1] }, () => runs, "throughput"));
+  expect(turnsIn(first)).toEqual(["A 0/2 mark", "B 1/2", "C alone mark", "A 0/2", "B 1/2 mark", "C alone mark"]);
 });
 
-test("curves that coincide only in one figure keep their styles, and the covered one is drawn first and wider", () => {
-  const runs = [0, 1].map((id) => run(id, { throughputOpsPerSec: 500 }));
-  const [first] = figuresOf(sweep({ conflict: [0, 1] }, () => runs, "throughput"));
-  expect(rowsOf(first).map(({ series, depth = 0 }) => `${series} ${depth}`)).toEqual([
-    "Protocol B 1",
-    "Protocol B 1",
-    "Protocol A 0",
-    "Protocol A 0",
-  ]);
+test("each panel decides that for itself", () => {
+  const runsAt = ({ replicas }) =>
+    [500, replicas === 3 ? 500 : 300].map((throughputOpsPerSec, id) => run(id, { throughputOpsPerSec }));
+  const figures = figuresOf(sweep({ conflict: [0, 1], replicas: [3, 5] }, runsAt, "throughput"));
+  const turns = turnsIn(figures.find(({ name }) => name === "throughput-by-conflict"));
+  expect(turns.map((one) => one.includes("alone"))).toEqual([false, false, false, false, true, true, true, true]);
+});
+
+test("equal bars are one row, which the page finds by each of their names", () => {
+  const runs = [500, 500, 300].map((throughputOpsPerSec, id) => run(id, { throughputOpsPerSec }));
+  const [first] = figuresOf(sweep({ leader: ["A", "B"] }, () => runs, "throughput"));
+  const both = "Protocol A, Protocol B";
+  expect(metaOf(first).series.map(({ label }) => label)).toEqual([both, both, "Protocol C"]);
+});
+
+test("a logarithmic axis spans at least a factor of ten", () => {
+  const { ticks } = rangeOf([20, 33], 0);
+  expect(ticks.at(-1) / ticks[0]).toBeGreaterThanOrEqual(10);
+  expect(ticks[0]).toBeLessThan(20);
 });
 
 test.each([

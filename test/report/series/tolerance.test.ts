@@ -7,7 +7,7 @@ import { figuresOf, noLatency, resultOf, run, sourceOf } from "../fixture.ts";
 
 const legendOf = (runs, vary?) =>
   metaOf(figuresOf(sourceOf({ ...resultOf(...runs), ...(vary && { sweep: { vary } }) }))[0]).series.map(
-    ({ label }) => label,
+    ({ name }) => name,
   );
 
 test("a protocol that tolerates fewer or more failures than a minority says so in legends and tables", () => {
@@ -56,7 +56,9 @@ test("in a sweep over replicas, protocols are compared at equal sizes and each s
 });
 
 test("an option f is named once, and not at all in a sweep over it", () => {
-  const runs = [1, 2].map((f) => run(0, { latencyMs: run(f).latencyMs, options: { f }, toleratedFailures: f }));
+  const runs = [1, 2].map((f) =>
+    run(0, { latencyMs: run(f).latencyMs, throughputOpsPerSec: 100 * f, options: { f }, toleratedFailures: f }),
+  );
   expect(legendOf(runs)).toEqual(["Protocol A (tolerates 1 failure)", "Protocol A (tolerates 2 failures)"]);
   const swept = runs.map((one) => ({ ...one, varied: one.options }));
   expect(legendOf(swept, [{ key: "f", values: [1, 2] }])).toEqual(["Protocol A"]);
