@@ -96,7 +96,6 @@ export {
   oneOf,
   parseDuration,
   parseOptions,
-  parseSettings,
   share,
   wholeNumber,
   type FileOption,
@@ -104,6 +103,7 @@ export {
   type Options,
   type OptionValue,
 } from "./sdk/core/option.ts";
+export { parseSettings } from "./sdk/core/setting.ts";
 export { largeFile, type Conversion, type LargeInput, type Scratch, type ScratchFile } from "./sdk/core/large-file.ts";
 
 // The contract of a workload, which generates the operations of clients.

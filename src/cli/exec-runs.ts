@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { neverSucceeded } from "../check/operation-counts.ts";
 import { UsageError } from "../sdk/core/errors.ts";
 import { second } from "../sdk/core/ids.ts";
-import { flag, parseOptions, parseSettings } from "../sdk/core/option.ts";
+import { flag, parseOptions } from "../sdk/core/option.ts";
 import type { FaultyRun } from "../hosts/exec/faults.ts";
 import { NodeFailure, type NodeLogs } from "../hosts/exec/outcome.ts";
 import { jobsOf, runExperiment } from "../bench/run/experiment.ts";
@@ -18,6 +18,7 @@ import type { Plan } from "../bench/plan/planned.ts";
 import type { RunResult } from "../bench/result/result.ts";
 import { noteOf, weakEvidenceOf } from "./exec-remarks.ts";
 import { nodeFiles } from "./show-results.ts";
+import { parseSettings } from "../sdk/core/setting.ts";
 
 export const realTimeNote = "these nodes run in real time: a seed repeats the faults, but not the timing";
 

@@ -10,6 +10,7 @@ import { quoted } from "../sdk/text/shell.ts";
 import { valuesOfFlag } from "./built-in-names.ts";
 import { evenTopology, type Flags, flagWithValues, optionMeantBy, optionNames, spelling, synonymOf } from "./hints.ts";
 import { summaries } from "./summaries.ts";
+import { settingName, settingValue } from "../sdk/core/setting.ts";
 
 /** The flags that take built-in names, and what such a name is called. */
 const kinds = new Map([
@@ -89,7 +90,7 @@ export async function misplacedName(
   for (const [flag, value] of given) {
     let use: string | undefined;
     if (kinds.has(flag)) for (const name of parseList(value)) use ??= await asBuiltInName(flag, name, flags);
-    else if (!isAllBuiltIn || Object.hasOwn(properties ?? {}, value.split("=")[0]!)) continue;
+    else if (!isAllBuiltIn || Object.hasOwn(properties ?? {}, settingName(value))) continue;
     else if (flag === "set" || flag === "vary") use = await asOption(flag, value, flags);
     else if (isVaried(flag) && !protocolSets.has(value)) use = useOf(value, flags);
     if (use !== undefined) return `--${flag} ${value}: ${use}`;
@@ -134,7 +135,7 @@ function isPlugin(flag: string, name: string): boolean {
 }
 
 async function asOption(flag: "set" | "vary", setting: string, flags: Flags): Promise<string | undefined> {
-  const [key = "", value = "VALUE"] = setting.split("=");
+  const [key, value] = [settingName(setting), setting.includes("=") ? settingValue(setting) : "VALUE"];
   if (spelled(key, await optionNames()) !== undefined) return undefined;
   const option = "conflict" in flags && optionMeantBy(key);
   const instead = option ? `--${flag} ${option}=${value}` : "topology" in flags && evenTopology(key, value);

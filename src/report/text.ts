@@ -32,10 +32,6 @@ export function size(bytes: number): string {
   return bytes < 2 ** 20 ? `${number(bytes / 2 ** 10)} KiB` : `${number(bytes / 2 ** 20)} MiB`;
 }
 
-export function plural(count: number, noun: string): string {
-  return `${number(count)} ${noun}${count === 1 ? "" : "s"}`;
-}
-
 /** Joins parts into as few lines as they need, of at most `width` characters unless a part alone is longer. */
 export function lines(parts: readonly string[], separator: string, width: number): string[] {
   const out: string[] = [];

@@ -3,12 +3,13 @@
  * `npm run bench -- busiest CLONE`. That time bounds the throughput of a cluster with a core for each replica.
  */
 import { parseArgs } from "node:util";
-import { mean, median } from "../../src/bench/result/interval.ts";
+import { median } from "../../src/bench/result/interval.ts";
 import { UsageError } from "../../src/sdk/core/errors.ts";
 import { createRandom } from "../../src/sdk/core/random.ts";
 import { otherCheckout, ownCheckout } from "../support/checkouts.ts";
 import { runPaired, type Speed } from "../support/paired-checkouts.ts";
 import { roundsOf, spreadText } from "../support/rounds.ts";
+import { mean } from "../../src/sdk/core/lists.ts";
 
 const { values: flags, positionals } = parseArgs({
   options: {

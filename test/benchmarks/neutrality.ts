@@ -8,10 +8,11 @@ import { parseArgs } from "node:util";
 import { UsageError } from "../../src/sdk/core/errors.ts";
 import { resolvePlugin } from "../../src/hosts/plugins/modules.ts";
 import { hadAccident } from "../../src/bench/result/accidents.ts";
-import { mean, meanRatio } from "../../src/bench/result/interval.ts";
+import { meanRatio } from "../../src/bench/result/interval.ts";
 import type { ResultFile, RunResult } from "../../src/bench/result/result.ts";
 import { execute, ownCheckout } from "../support/checkouts.ts";
 import { cpuMicrosOf, ratioLegend, ratioText, roundsOf } from "../support/rounds.ts";
+import { mean } from "../../src/sdk/core/lists.ts";
 
 const rates = [0, 0.02, 0.1, 0.3, 0.5, 1];
 const minRatio = 0.95;

@@ -12,7 +12,7 @@ import { evenTopology, type Topology } from "../../src/cluster/network/topology.
 import type { Protocol } from "../../src/sdk/core/protocol.ts";
 import { loadProtocol, resolvePlugin } from "../../src/hosts/plugins/modules.ts";
 import { protocolSets } from "../../src/hosts/plugins/protocol-sets.ts";
-import { median } from "../../src/report/list.ts";
+import { median } from "../../src/bench/result/interval.ts";
 import { EventQueue, type Actor } from "../../src/hosts/sim/event-queue.ts";
 import { simulateProtocol } from "../../src/extras/testing/simulation.ts";
 import { spreadText } from "../support/rounds.ts";

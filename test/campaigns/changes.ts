@@ -10,7 +10,6 @@
  */
 import { parseArgs } from "node:util";
 import { table } from "../../src/report/terminal/table.ts";
-import { parseSettings } from "../../src/sdk/core/option.ts";
 import {
   changeOf,
   changingProtocols,
@@ -23,6 +22,7 @@ import {
   victims,
 } from "./changing.ts";
 import type { Change, Crash } from "./changing.ts";
+import { parseSettings } from "../../src/sdk/core/setting.ts";
 
 const { values } = parseArgs({
   options: {

@@ -7,9 +7,10 @@
  */
 import { createHash } from "node:crypto";
 import { parseArgs } from "node:util";
-import { parseOptions, parseSettings } from "../../src/sdk/core/option.ts";
+import { parseOptions } from "../../src/sdk/core/option.ts";
 import { fuzz, type FuzzOutcome } from "../../src/extras/fuzz/fuzz.ts";
 import { listPlugins, loadProtocol, loadWorkload, resolvePlugin } from "../../src/hosts/plugins/modules.ts";
+import { parseSettings } from "../../src/sdk/core/setting.ts";
 
 const { values } = parseArgs({
   options: {

@@ -5,12 +5,12 @@ import { vi } from "vitest";
 import { UsageError } from "paxbench";
 import commands from "../../src/cli/commands/index.ts";
 import { oneLine } from "../../src/cli/errors.ts";
-import { parseSettings } from "../../src/sdk/core/option.ts";
 import { readCluster } from "../../src/bench/plan/cluster-file.ts";
 import { wantedGroupOf, wantedMembersOf } from "../../src/bench/plan/wanted-members.ts";
 import { wantedMoveOf } from "../../src/extras/serve/plan/wanted-move.ts";
 import { protocolSuite } from "../../src/extras/testing/suite.ts";
 import { root } from "./markdown.ts";
+import { parseSettings } from "../../src/sdk/core/setting.ts";
 
 const config = await Config.load({ root, ignoreManifest: true, userPlugins: false });
 

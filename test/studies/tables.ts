@@ -1,6 +1,6 @@
 /** Fills the Markdown tables of docs/studies from results. The rows and their labels stay as the page has them. */
 import type { ReproductionFile } from "../../src/extras/studies/reproduce/reproduction.ts";
-import { median } from "../../src/report/list.ts";
+import { median } from "../../src/bench/result/interval.ts";
 import { isInPercent } from "../../src/report/series/sweep-points.ts";
 import type { ResultFile, RunResult } from "../../src/bench/result/result.ts";
 

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { second } from "../../src/sdk/core/ids.ts";
 import { topologyFor } from "../../src/bench/plan/topology.ts";
-import { median } from "../../src/report/list.ts";
+import { median } from "../../src/bench/result/interval.ts";
 import type { Minutes, Taken } from "./simulated-minutes.ts";
 
 export interface Subject {

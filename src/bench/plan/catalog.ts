@@ -43,9 +43,13 @@ export const fileOf = (
   ).about(keyOfFlag(flag));
 };
 
+/** Splits a name such as `even-50ms@A` into its prefix, its time, and the sites of its clients. */
+export const evenTopology = /^(even[-_ ]?)([^@]+)(.*)$/i;
+
 /** Returns the round trip in ms that a name such as `even-50ms` gives, unless the user has a file of that name. */
 export const evenRttOf = (spec: string): number | undefined => {
-  const [, number] = /^even[-_ ]?(.+?) ?ms$/i.exec(spec) ?? [];
+  const [, , time = "", rest] = evenTopology.exec(spec) ?? [];
+  const number = rest === "" ? /^(.+?) ?ms$/i.exec(time)?.[1] : undefined;
   return number === undefined || shadows("--topology", spec) ? undefined : parseNumber(number);
 };
 

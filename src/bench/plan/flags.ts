@@ -2,6 +2,7 @@ import { existsSync, statSync, type Stats } from "node:fs";
 import { UsageError } from "../../sdk/core/errors.ts";
 import { spelled } from "../../sdk/core/spelling.ts";
 import { didYouMean } from "../../sdk/text/did-you-mean.ts";
+import { settingName, withoutOwner } from "../../sdk/core/setting.ts";
 
 /** The flags of `run` as unparsed strings, with their defaults. A flag that has no default may be undefined. */
 export interface RunFlags {
@@ -65,6 +66,11 @@ export const runDefaults = {
   repeat: "1",
   durability: "none",
 } as const satisfies Partial<RunFlags>;
+
+/** Returns whether the user has set this option for any plug-in, with `--set` or with the flag of the same name. */
+export const isSetIn = ({ set, conflict }: Pick<RunFlags, "set" | "conflict">, option: string): boolean =>
+  (option === "conflict" && conflict !== undefined) ||
+  set.some((setting) => withoutOwner(settingName(setting)).toLowerCase() === option.toLowerCase());
 
 /** Each start costs a warm-up. Within 45 s per protocol, more starts leave too little to measure, and fewer widen Student's interval. */
 export const pairedDefaults = { duration: "4s", repeat: "5" } as const satisfies Partial<RunFlags>;

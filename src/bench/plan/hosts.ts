@@ -1,7 +1,8 @@
 /** Says which host a run gets, and what each host cannot do. `bench/run/host.ts` starts them. */
 import { UsageError } from "../../sdk/core/errors.ts";
 import { millisecond } from "../../sdk/core/ids.ts";
-import { traitorSteps, type Fault, type Scenario } from "../../cluster/faults/scenario.ts";
+import { kindsThat } from "../../cluster/faults/kinds.ts";
+import type { Fault, Scenario } from "../../cluster/faults/scenario.ts";
 import { NeedsFlags, type NeededFlags } from "./flags.ts";
 import type { HarnessOptions } from "./harness-options.ts";
 import type { Plan } from "./planned.ts";
@@ -22,27 +23,7 @@ export interface HostLimits {
   readonly harness?: readonly (keyof HarnessOptions)[];
 }
 
-const links: readonly Fault["type"][] = [
-  "cut",
-  "loss",
-  "duplicate",
-  "reorder",
-  "delay",
-  "isolate",
-  "only",
-  "partition",
-];
-const members: readonly Fault["type"][] = ["members", "add", "remove", "replace"];
-const ofEngine: readonly Fault["type"][] = [
-  "pause",
-  ...links,
-  ...traitorSteps,
-  ...members,
-  "transfer",
-  "snapshot",
-  "move",
-  "heal",
-];
+const faultsOn = (host: HostKind) => kindsThat(({ hosts }) => hosts.some((each) => each === host));
 
 const needEngine = {
   machine: "an external system has its own state",
@@ -54,18 +35,18 @@ const ofClients = ["requestTimeout", "think", "shift", "arrivals", "outstanding"
 
 export const hostLimits: Readonly<Record<HostKind, HostLimits>> = {
   sim: { name: "sim", faults: "all", refuses: {} },
-  threads: { name: "inproc", faults: ofEngine, refuses: {} },
-  processes: { name: "tcp", faults: ["crash", "damage", "restart", ...ofEngine, "slow"], refuses: {} },
+  threads: { name: "inproc", faults: faultsOn("threads"), refuses: {} },
+  processes: { name: "tcp", faults: faultsOn("processes"), refuses: {} },
   cluster: { name: "a running cluster", faults: [], refuses: {} },
   external: {
     name: "an external system",
-    faults: ["crash", "restart", "pause", "transfer", "heal"],
+    faults: faultsOn("external"),
     refuses: { ...needEngine, topology: noDelays, sites: noDelays },
     harness: ofClients,
   },
   exec: {
     name: "a node of exec:",
-    faults: ["crash", "restart", "wipe", "pause", ...links, "heal"],
+    faults: faultsOn("exec"),
     refuses: needEngine,
     harness: [...ofClients, "packetLoss"],
   },

@@ -1,11 +1,11 @@
 /** Plans `--machine`, and refuses the flags that do not go with it. */
 import { UsageError } from "../../sdk/core/errors.ts";
-import { parseSettings } from "../../sdk/core/option.ts";
 import { parseWhole } from "../../sdk/core/spelling.ts";
 import { loadWorkloadOfMachine, resolveMachine } from "../../hosts/plugins/machine.ts";
 import { keyOfFlag, runDefaults, type RunFlags } from "./flags.ts";
 import type { Refusal } from "./hosts.ts";
 import type { LoadedWorkload } from "./workload.ts";
+import { parseSettings } from "../../sdk/core/setting.ts";
 
 const ofTransactions = ["transactions", "epsilon", "staleness", "versions"];
 

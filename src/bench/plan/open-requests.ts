@@ -1,10 +1,10 @@
 /** Chooses how many requests the clients of an open loop may keep open. A limit that the user has set stays. */
 import { maxClients } from "../../hosts/runtime/client-numbers.ts";
-import { parseSettings } from "../../sdk/core/option.ts";
 import { harnessOptions, maxOutstanding } from "./harness-options.ts";
 import { layoutOf, type Plan } from "./planned.ts";
 import { harnessName, harnessSettings } from "./precedence.ts";
 import { timeoutScaleFor } from "./replica-cpu.ts";
+import { parseSettings } from "../../sdk/core/setting.ts";
 
 /** These bound the memory of all clients. A live cluster must also work an overload off before the checks time out. */
 const [maxOpen, maxLiveOverload] = [2 ** 17, 2 ** 14];

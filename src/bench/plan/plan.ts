@@ -9,7 +9,7 @@ import type { OpenLoopSettings } from "../../cluster/client/open-loop.ts";
 import { UsageError } from "../../sdk/core/errors.ts";
 import { maxReplicas, millisecond, second, type Micros } from "../../sdk/core/ids.ts";
 import { inputLimits } from "../../sdk/core/limits.ts";
-import { allowedInsteadOf, parseDuration, parseOptions, parseSettings, share } from "../../sdk/core/option.ts";
+import { allowedInsteadOf, parseDuration, parseOptions, share } from "../../sdk/core/option.ts";
 import { parseNumber, punctuationHint } from "../../sdk/core/spelling.ts";
 import { settingsFor } from "../../hosts/plugins/alias.ts";
 import { durabilities, type Durability } from "../../hosts/runtime/node/settings.ts";
@@ -44,6 +44,7 @@ import type { Placement } from "./topology.ts";
 import { transactionsOf } from "./transactions.ts";
 import { findWorkload, workloadOf, type LoadedWorkload } from "./workload.ts";
 import { allowingFailover } from "./open-requests.ts";
+import { parseSettings } from "../../sdk/core/setting.ts";
 
 /** In ops/s. */
 export const maxRate = 10_000_000;

@@ -22,6 +22,7 @@ import { hasOption, overriddenOptions, without, type Loaded, type Settings } fro
 import { declaredBy, isOwnOption, useOf, type SubjectUse } from "./subject.ts";
 import { scaledTimers, withTimeoutScale } from "./timers.ts";
 import type { ClusterConfig } from "../../hosts/runtime/processes/config.ts";
+import { settingName } from "../../sdk/core/setting.ts";
 
 export interface Named extends Aliased {
   /** The set through which alone it is named, such as `all`. */
@@ -105,7 +106,7 @@ export const withoutSettingsOf = (
   set: readonly string[],
 ): string[] =>
   set.filter((setting) => {
-    const key = setting.split("=", 1)[0]!.trim();
+    const key = settingName(setting);
     const takes = (each: Loaded | LoadedProtocol): boolean =>
       hasOption(each, key) ||
       ("name" in each &&

@@ -5,6 +5,7 @@ import { askForPlacement, askOf, perProtocolKeys } from "./per-protocol.ts";
 import { extraWarmupOf, type Plan, type PlannedRun } from "./planned.ts";
 import { harnessName, reachesHarness } from "./precedence.ts";
 import { endpointsOf, isOwnOption, type PluginUse } from "./subject.ts";
+import { settingName } from "../../sdk/core/setting.ts";
 
 /**
  * A topology or scenario file is named as it was typed. Its content is in the manifest. No flag extends an automatic
@@ -56,7 +57,7 @@ export const replayOf = (plan: Plan, run: PlannedRun, took?: Micros): string => 
   if (typed.spread === true) words.push("--spread");
   if (typed.history === true) words.push("--history");
   if (typed.explain === true) words.push("--explain");
-  const names = typed.set.map((setting) => setting.split("=", 1)[0]!.trim());
+  const names = typed.set.map(settingName);
   for (const [index, name] of names.entries()) {
     const isOwn = takes(protocol, name) || isOwnOption(protocol, name) || perProtocolKeys(protocol).includes(name);
     if (!isOwn && !takes(workload, name) && !reachesHarness(name, protocols, workload)) continue;

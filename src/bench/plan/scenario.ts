@@ -6,14 +6,7 @@ import type { Micros, ReplicaId } from "../../sdk/core/ids.ts";
 import { inputLimits } from "../../sdk/core/limits.ts";
 import { parseDuration, share as shareOption } from "../../sdk/core/option.ts";
 import { spelled } from "../../sdk/core/spelling.ts";
-import {
-  changesMembers,
-  traitorSteps,
-  type Fault,
-  type Scenario,
-  type Step,
-  type Target,
-} from "../../cluster/faults/scenario.ts";
+import { changesMembers, type Fault, type Scenario, type Step, type Target } from "../../cluster/faults/scenario.ts";
 import { unnamedSites } from "../../cluster/network/topology.ts";
 import { builtIn, fileOf } from "./catalog.ts";
 import { mayChooseFlags, NeedsFlags, type RunFlags } from "./flags.ts";
@@ -21,6 +14,7 @@ import { fields, nameField, readLocated, readShaped, shaped, typedAs } from "../
 import { downPrefix, forEachReplica, regionDown } from "./regions.ts";
 import { replicaNamed } from "./replica-name.ts";
 import { numberBelow, oneGroup, scoped, type GroupCounts } from "./step-scope.ts";
+import { kinds, kindsThat, type Kind } from "../../cluster/faults/kinds.ts";
 
 export const scenarioNames = (): string[] => [...builtIn("scenarios").keys()];
 
@@ -39,8 +33,7 @@ const microsOf = (given: unknown, context: z.RefinementCtx): Micros => {
 const duration = z.unknown().transform(microsOf);
 const moment = z.unknown().transform((given, context) => (given === "warmup" ? given : microsOf(given, context)));
 
-/** These last until they are healed or the replica restarts, and nothing is timed from their beginning. */
-const conditions: readonly Fault["type"][] = ["crash", "delay", "loss", "duplicate", "reorder", "slow", "slowDisk"];
+const conditions = kindsThat(({ inWarmup }) => inWarmup);
 
 const numberIn = (min: number, max: number) => {
   const error = `allowed: a number in ${min}..${max}`;
@@ -163,7 +156,9 @@ const faultsAt = (sites: readonly string[], groupCounts?: GroupCounts) => {
   };
   const ends = { from: end, to: end };
   const mappings: Partial<Record<Kind, z.ZodType<Fault>>> = {
-    ...Object.fromEntries(Object.entries(mainFields).map(([kind, field]) => [kind, under(field, plain[kind as Kind])])),
+    ...Object.fromEntries(
+      kindsThat(({ isBare }) => isBare).map((kind) => [kind, under(kinds[kind].field!, plain[kind])]),
+    ),
     crash: fields({ replica: end, unsynced: unsynced.exactOptional() }).transform((given): Fault => ({
       type: "crash",
       ...given,
@@ -180,24 +175,6 @@ const faultsAt = (sites: readonly string[], groupCounts?: GroupCounts) => {
   return { plain, mappings };
 };
 
-type Kind = Fault["type"];
-
-/** Beside a scope, the value of these steps moves into a field. */
-const mainFields: Partial<Record<Kind, string>> = {
-  restart: "replica",
-  crashBeforeSync: "replica",
-  wipe: "replica",
-  damage: "replica",
-  transfer: "replica",
-  snapshot: "replica",
-  add: "replica",
-  remove: "replica",
-  only: "pairs",
-  partition: "groups",
-  members: "members",
-};
-const withReplica: readonly Kind[] = ["crash", "isolate", "pause", "slow", "slowDisk", "clock", ...traitorSteps];
-
 /** Returns the schema of each fault under its type, with an optional scope. */
 const scopedFaultsAt = (sites: readonly string[], groups: GroupCounts | undefined): Record<Kind, z.ZodType<Fault>> => {
   const own = faultsAt(sites, groups);
@@ -209,8 +186,7 @@ const scopedFaultsAt = (sites: readonly string[], groups: GroupCounts | undefine
       const { plain, mappings } = isManager ? ofManager : own;
       return mappings[kind] ?? plain[kind];
     };
-    const main = mainFields[kind] ?? (withReplica.includes(kind) ? "replica" : null);
-    return scoped({ plain: own.plain[kind], fieldsFor, main }, groups);
+    return scoped({ plain: own.plain[kind], fieldsFor, main: kinds[kind].field ?? null }, groups);
   };
   return Object.fromEntries(Object.keys(own.plain).map((kind) => [kind, shapeOf(kind as Kind)])) as Record<
     Kind,

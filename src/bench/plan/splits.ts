@@ -4,6 +4,7 @@ import { isOperation, keysOf } from "../../sdk/core/operation.ts";
 import { createRandom } from "../../sdk/core/random.ts";
 import { rangeOf } from "../../sdk/core/ranges.ts";
 import type { Workload } from "../../sdk/core/workload.ts";
+import { sum } from "../../sdk/core/lists.ts";
 
 /** A sample has at least this many operations, and this many for each range. That keeps shares within about 5 %. */
 const [minSample, perRange] = [20_000, 1000];
@@ -131,5 +132,3 @@ const earliestStarts = (weights: readonly number[], ranges: number, bound: numbe
     for (let load = 0; at > 0 && load + weights[at - 1]! <= bound;) load += weights[--at]!;
   return starts;
 };
-
-const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);

@@ -18,6 +18,7 @@ import { takesAsName, type Plan } from "./planned.ts";
 import { declared } from "./protocols.ts";
 import { declaredBy, defaultsOf, isProtocol, type PluginUse, type SubjectUse } from "./subject.ts";
 import { fileDigests } from "../../hosts/plugins/option-files.ts";
+import { settingName, settingValue } from "../../sdk/core/setting.ts";
 
 /** These fields are absent in the sweeps of earlier versions, as are newer options of the harness. */
 const laterFields = { spares: 0, readBy: "log" } as const satisfies Partial<Plan>;
@@ -91,8 +92,8 @@ const builtInUrlOf = (kind: "protocol" | "workload", { spec, url }: PluginUse): 
  */
 export const askedFor = (plan: Plan): string => {
   const { typed, protocols, workload, topology, scenario, costs } = plan;
-  const set = typed.set.map((setting) =>
-    setting.replace(/^(.*?)=(.*)$/, (_, key: string, text: string) => `${key}=${meaningOf(plan, key, text)}`),
+  const set = typed.set.map(
+    (setting) => `${settingName(setting)}=${meaningOf(plan, settingName(setting), settingValue(setting))}`,
   );
   const defaults: Readonly<Record<string, unknown>> = runDefaults;
   const flags = Object.entries({ ...typed, set } satisfies RunFlags)

@@ -4,7 +4,7 @@
  */
 import { hadAccident } from "./accidents.ts";
 import type { NamedRuns } from "./caveats.ts";
-import { mean } from "./interval.ts";
+import { mean } from "../../sdk/core/lists.ts";
 import { type Lead, leadOf, sampleOf } from "./lead.ts";
 import { latencyOf, metricNamed } from "./metric.ts";
 import { pairingOf } from "./paired.ts";

@@ -8,6 +8,7 @@ import { clientsIn } from "./silence.ts";
 import { missedKinds } from "./spared.ts";
 import { textOf, warned } from "./warning-rules.ts";
 import { adviceFor, hadNoise, ruleNamed } from "./warnings.ts";
+import { distinct, oneOf } from "../../sdk/core/lists.ts";
 
 /** The runs that a figure or table shows under one name. */
 export interface NamedRuns {
@@ -48,7 +49,7 @@ export const mayBeInLockstep = ({ costs, openLoop, options, work, ...run }: RunR
 function loadNote(series: readonly NamedRuns[], isStored = false): string[] {
   const closed = series.flatMap(({ runs }) => runs).filter(({ openLoop }) => !openLoop);
   const sizes = [...Map.groupBy(closed, ({ replicas }) => replicas)].sort(([a], [b]) => a - b);
-  const totals = sizes.map(([, own]) => span(own.map(clientsIn).sort((a, b) => a - b)));
+  const totals = sizes.map(([, own]) => oneOf(own.map(clientsIn).sort((a, b) => a - b)));
   if (distinct(totals).length < 2) return [];
   const parts = sizes.map(([replicas], index) => `${totals[index]} at replicas=${replicas}`).join(", ");
   if (isStored) return [`the load changes too: clients total ${parts}`];
@@ -243,7 +244,7 @@ export function optionList(series: readonly NamedRuns[], stated: readonly string
   const settings = series.flatMap(({ runs }) => {
     const all = runs.flatMap((run) => [...optionsOf(run)].map(([key, value]) => ({ run, key, value })));
     return [...Map.groupBy(all, ({ key }) => key)].map(([key, own]) => ({
-      text: `${key}=${span(own.map(({ value }) => value))}`,
+      text: `${key}=${oneOf(own.map(({ value }) => value))}`,
       runs: own.map(({ run }) => run),
     }));
   });
@@ -341,12 +342,6 @@ export function execNotes(series: readonly NamedRuns[]): string[] {
   ];
 }
 
-function span(all: readonly (string | number | boolean)[]): string {
-  const values = distinct(all);
-  const numbers = values.filter((value) => typeof value === "number");
-  return numbers.length > 2 ? `${Math.min(...numbers)} to ${Math.max(...numbers)}` : values.join(" or ");
-}
-
 /** Returns, for example, "Raft, EPaxos at clients=32, 64; Atlas". */
 export function scopeOf(series: readonly NamedRuns[], applies: (run: RunResult) => boolean, all = "series"): string {
   const affected = series.filter(({ runs }) => runs.some(applies));
@@ -388,5 +383,3 @@ const sweptKeys = (runs: readonly RunResult[]): string[] =>
 
 const valuesOf = (runs: readonly RunResult[], key: string) =>
   distinct(runs.map(({ varied }) => varied![key]!)).sort((a, b) => Number(a) - Number(b) || 0);
-
-const distinct = <T>(values: readonly T[]): T[] => [...new Set(values)];

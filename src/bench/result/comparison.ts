@@ -1,7 +1,7 @@
 /**
  * Compares two results: where B differs from A, by how much, and whether the difference is statistically significant.
  */
-import { mean } from "./interval.ts";
+import { mean } from "../../sdk/core/lists.ts";
 import { rankable, shownRepeats } from "./accidents.ts";
 import { pointKey, pointName } from "./conditions.ts";
 import { type FaultDoubt, faultDoubts } from "./elections.ts";

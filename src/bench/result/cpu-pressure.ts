@@ -7,6 +7,7 @@ import type { Costs } from "../../hosts/sim/costs.ts";
 import type { Micros } from "../../sdk/core/ids.ts";
 import { nodeNameIn } from "./partitions.ts";
 import type { CpuTime, RunResult } from "./result.ts";
+import { sum } from "../../sdk/core/lists.ts";
 
 type Observed = Pick<RunResult, "transport" | "costs" | "replicaCpu" | "nodes" | "durationMs" | "partitioning"> & {
   readonly work: NonNullable<RunResult["work"]>;
@@ -122,5 +123,3 @@ const liveShare = ({ done, cpuMs }: Node, empty: EmptyTurn, isReplica: boolean):
 
 const busiest = <T extends { readonly cpu: number }>(nodes: readonly T[], count: number): T[] =>
   nodes.toSorted((a, b) => b.cpu - a.cpu).slice(0, count);
-
-const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);

@@ -2,6 +2,7 @@
 import { quoted } from "../../sdk/text/shell.ts";
 import type { NamedRuns } from "./caveats.ts";
 import type { RunResult } from "./result.ts";
+import { plural } from "../../sdk/core/lists.ts";
 
 /** The plan `conflict-rate` has this many replicas. */
 const replicasOfPlan = 5;
@@ -36,7 +37,7 @@ export function fastPathRemark(runs: readonly RunResult[]): string {
   if (run?.alwaysFast === undefined || !isAllFast(runs)) return "";
   const { replicas, options } = run.alwaysFast.unless;
   if (options !== undefined) return `   (always so with these options; try ${remedyFor([run])})`;
-  return `   (always so with ${run.replicas} replica${run.replicas === 1 ? "" : "s"}; try --replicas ${replicas})`;
+  return `   (always so with ${plural(run.replicas, "replica")}; try --replicas ${replicas})`;
 }
 
 /** In a live run, a late reply can send a rare command to the slow path. From this share on, the output still shows 100.0 %. */

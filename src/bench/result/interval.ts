@@ -1,5 +1,6 @@
 /** Computes confidence intervals at 95 %. */
 import { createRequire } from "node:module";
+import { mean, sum } from "../../sdk/core/lists.ts";
 
 /** Represents a ratio and its interval. */
 export interface Ratio {
@@ -42,10 +43,6 @@ const quantiles = new Map<number, number>();
 
 /** Returns how far chance may move a count of independent events, in so many standard deviations of a Poisson count. */
 export const byChance = (expected: number, deviations: number): number => deviations * Math.sqrt(expected);
-
-export const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
-
-export const mean = (values: readonly number[]): number => sum(values) / values.length;
 
 export const variance = (values: readonly number[]): number => {
   const centre = mean(values);

@@ -2,7 +2,7 @@
 import { hadAccident } from "./accidents.ts";
 import { mayBeInLockstep } from "./caveats.ts";
 import { type FaultDoubt, faultDoubtBetween, hadElection } from "./elections.ts";
-import { mean, median, type Ratio, unpairedRatio } from "./interval.ts";
+import { median, type Ratio, unpairedRatio } from "./interval.ts";
 import { isBehind, keptUp } from "./limit.ts";
 import { isStall, type Metric, negligible, unansweredIn, withAnswersOnly } from "./metric.ts";
 import { pairedRatio } from "./paired-ratio.ts";
@@ -12,6 +12,7 @@ import { sparedKinds } from "./spared.ts";
 import { starvation } from "./starved.ts";
 import { warned } from "./warning-rules.ts";
 import { hadNoise } from "./warnings.ts";
+import { mean } from "../../sdk/core/lists.ts";
 
 /** A series with a flaw may look better than it is, so it can be behind another but never ahead. */
 type Flaw = "shedLoad" | "failedCheck" | "spared";

@@ -3,6 +3,7 @@ import type { Evidence } from "../../check/violation.ts";
 import type { Excuse } from "../../cluster/faults/range-liveness.ts";
 import { groupName, hasScope } from "../../cluster/faults/scenario.ts";
 import type { Faults } from "./result.ts";
+import { plural } from "../../sdk/core/lists.ts";
 
 const at = (ms: number): string => `requested at ${Math.round(ms) / 1000} s`;
 
@@ -21,7 +22,7 @@ export const leftOpen = (faults: Faults | null): { readonly stuck: boolean; read
       open ? [line(`the move of range ${range} to partition ${target}, ${at(fromMs)}, did not complete`, open)] : [],
     ),
     ...openRequests.map((open) =>
-      line(`${open.requests} request${open.requests === 1 ? "" : "s"} for range ${open.range} got no reply`, open),
+      line(`${plural(open.requests, "request")} for range ${open.range} got no reply`, open),
     ),
   ];
 };

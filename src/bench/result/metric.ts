@@ -1,6 +1,6 @@
 /** The metrics of a result that thresholds and comparisons can name. */
 import { type LatencyKind, latencyKinds, type LatencySummary } from "../../cluster/measure/latency.ts";
-import { mean } from "./interval.ts";
+import { mean } from "../../sdk/core/lists.ts";
 import type { RunResult, ThresholdVerdict } from "./result.ts";
 import type { Sampling } from "./sampling.ts";
 import { abortRateOf } from "./transactions.ts";

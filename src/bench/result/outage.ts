@@ -1,7 +1,7 @@
 /** Finds the runs in which a fault stopped the service for as long as it lasted. One run shows that, without repeats. */
 import { isFailure } from "../../cluster/faults/scenario.ts";
 import { detectionTimesOf } from "./failure-detection.ts";
-import { sum } from "./interval.ts";
+import { sum } from "../../sdk/core/lists.ts";
 import { longestWait, withAnswersOnly } from "./metric.ts";
 import type { Faults, RunResult } from "./result.ts";
 

@@ -1,6 +1,6 @@
 /** The rules that warn where the model of packet loss is known to be optimistic; see docs/inputs.md#packet-loss. */
 import type { LossyUsage } from "../../cluster/measure/usage.ts";
-import { sum } from "./interval.ts";
+import { sum } from "../../sdk/core/lists.ts";
 import { wholePercent } from "./percent.ts";
 import type { Rule } from "./warning-rules.ts";
 

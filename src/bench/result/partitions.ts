@@ -2,6 +2,7 @@
 import type { LatencySummary } from "../../cluster/measure/latency.ts";
 import type { LeaderResult } from "./leaders.ts";
 import type { RunResult } from "./result.ts";
+import { oneOf } from "../../sdk/core/lists.ts";
 
 /** With one partition, the first two settings are recorded as they were given, but there is no manager. */
 export interface PartitioningResult {
@@ -58,12 +59,7 @@ export const partitionTerms = (runs: readonly RunResult[]): string[] => {
   if (several.length === 0) return [];
   const nodes = [...new Set(several.map(({ spread }) => (spread ? "separate" : "shared")))].join(" or ");
   return [
-    `${span(runs.map(partitionCount))} partitions on ${nodes} nodes`,
-    `key ranges assigned by a group of ${span(several.map(({ managerReplicas }) => managerReplicas))} replicas`,
+    `${oneOf(runs.map(partitionCount))} partitions on ${nodes} nodes`,
+    `key ranges assigned by a group of ${oneOf(several.map(({ managerReplicas }) => managerReplicas))} replicas`,
   ];
-};
-
-const span = (values: readonly number[]): string => {
-  const rising = [...new Set(values)].sort((a, b) => a - b);
-  return rising.length <= 2 ? rising.join(" or ") : `${rising[0]} to ${rising.at(-1)}`;
 };

@@ -1,205 +1,167 @@
-/** Flattens results into `runs.csv`. */
-import { readKinds } from "../../sdk/core/read-kind.ts";
-import { latencyKinds, openLoopKinds, operationKinds, type LatencySummary } from "../../cluster/measure/latency.ts";
+/** Flattens results into `runs.csv`. A run has one row for the site "all", and one for each of its sites. Latencies are in ms. */
+import type { CheckName } from "../../check/violation.ts";
+import type { ReadKind } from "../../sdk/core/read-kind.ts";
+import { latencyKinds, operationKinds, type LatencySummary } from "../../cluster/measure/latency.ts";
 import { csvText } from "./csv.ts";
 import { partitionCount } from "./partitions.ts";
 import { measuredConflictOf, metricNamed, statisticOf, unansweredAt } from "./metric.ts";
-import { readByIn, type Latencies, type RunResult } from "./result.ts";
+import { readByIn, type RunResult } from "./result.ts";
 
-const latencyColumns = ["count", "mean", "min", "p50", "p90", "p95", "p99", "p999", "max"] as const;
+type Value = string | number | null | undefined;
 
-/** The columns in order. A run has one row for the site "all", and one for each of its sites. Latencies are in ms. */
-const columns: readonly string[] = [
-  "protocol",
-  "external",
-  "transport",
-  "simulated",
-  "costs",
-  "topology",
-  "replicas",
-  "leader",
-  "workload",
-  "conflict",
-  "conflictMeasured",
-  "clientsPerSite",
-  "seed",
-  "repeat",
-  "durationMs",
-  "site",
-  "completed",
-  "failed",
-  "unknown",
-  "throughputOpsPerSec",
-  ...latencyKinds.flatMap((kind) => latencyColumns.map((column) => `${kind}.${column}`)),
-  "fast",
-  "slow",
-  "fastRate",
-  "messages",
-  "bytes",
-  "messagesPerCommand",
-  "leaderChanges",
-  "longestStallMs",
-  "rateOpsPerSec",
-  "arrivals",
-  "outstanding",
-  "offeredOpsPerSec",
-  "dropped",
-  ...openLoopKinds.flatMap((kind) => latencyColumns.map((column) => `${kind}.${column}`)),
-  "linearizable",
-  "ledger",
-  "converged",
-  "exactlyOnce",
-  "durable",
-  "agreement",
-  "leaders",
-  "invariants",
-  "paxbench",
-  "git",
-  "source",
-  "fastRateOfRequests",
-  "requestsP50",
-  "readBy",
-  "durability",
-  "reads",
-  ...operationKinds.flatMap((kind) => ["opsPerSec", ...latencyColumns].map((column) => `${kind}.${column}`)),
+/** `site` is an index into the run's sites, or undefined for the row "all". */
+type Column = readonly [name: string, of: (run: RunResult, site: number | undefined) => Value];
+
+/** The rows of sites leave this column empty. */
+const total = (name: string, of: (run: RunResult) => Value): Column => [
+  name,
+  (run, site) => (site === undefined ? of(run) : null),
 ];
 
-/** These follow the columns of a sweep, so that every released column keeps its position. */
-const laterColumns: readonly string[] = [
-  "liveness",
-  "toleratedFailures",
-  "limit",
-  "limitDetail",
-  "nonDefault",
-  ...["log", "index", "lease", "quorum", "local"].map((kind) => `readPaths.${kind}`),
-  "warnings",
-  "lastLeader",
-  "replicaSites",
-  "partitions",
-  "spread",
-  "managerReplicas",
-  "busiestPartitionShare",
-  "readPaths.snapshot",
-  "serializable",
-  ...[
-    "commits",
-    "crossGroup",
-    "aborts",
-    "retries",
-    "lockWaits",
-    "expiredReads",
-    "audits",
-    "commitsPerSec",
-    "writeCommits",
-    "writeCommitsPerSec",
-  ].map((key) => `transactions.${key}`),
-  "scenario",
-  "longestWaitMs",
-  "replicaCpu",
+const statistics = ["count", "mean", "min", "p50", "p90", "p95", "p99", "p999", "max"] as const;
+
+const latencies = (
+  kind: string,
+  summaryOf: (run: RunResult, site: number | undefined) => LatencySummary | undefined,
+  unansweredOf: (run: RunResult, site: number | undefined) => number = unansweredAt,
+): Column[] =>
+  statistics.map((at) => [
+    `${kind}.${at}`,
+    (run, site) => {
+      const all = summaryOf(run, site);
+      return all && (at === "count" ? all.count : statisticOf(all, at, unansweredOf(run, site)));
+    },
+  ]);
+
+const partOf = (run: RunResult, site: number | undefined) => (site === undefined ? run : run.sites[site]!);
+
+const openLoopOf = (run: RunResult, site: number | undefined) => (site === undefined ? run.openLoop : null);
+
+const check = (name: CheckName): Column => total(name, ({ checks }) => checks[name]?.toString());
+
+const readPath = (kind: ReadKind): Column =>
+  total(`readPaths.${kind}`, ({ readPaths }) => readPaths && (readPaths[kind] ?? 0));
+
+/** A site's latencies include replies after the window, whereas its throughput does not. */
+const completedAt = (run: RunResult, site: number | undefined): number =>
+  run.completed && Math.round((run.completed * partOf(run, site).throughputOpsPerSec) / run.throughputOpsPerSec);
+
+const firstColumns: readonly Column[] = [
+  ["protocol", (run) => run.protocol],
+  ["external", (run) => String(run.external)],
+  ["transport", (run) => run.transport],
+  ["simulated", (run) => String(run.simulated)],
+  ["costs", (run) => run.costs?.name],
+  ["topology", (run) => run.topology],
+  ["replicas", (run) => run.replicas],
+  ["leader", (run) => run.leader],
+  ["workload", (run) => run.workload.name],
+  ["conflict", (run) => run.conflictRate?.nominal],
+  ["conflictMeasured", measuredConflictOf],
+  ["clientsPerSite", (run) => run.clientsPerSite],
+  ["seed", (run) => run.seed],
+  ["repeat", (run) => run.repeat],
+  ["durationMs", (run) => run.durationMs],
+  ["site", (run, site) => (site === undefined ? "all" : run.sites[site]!.site)],
+  ["completed", (run, site) => (site === undefined ? run.completed : completedAt(run, site))],
+  total("failed", (run) => run.failed),
+  total("unknown", (run) => run.unknown),
+  ["throughputOpsPerSec", (run, site) => partOf(run, site).throughputOpsPerSec],
+  ...latencyKinds.flatMap((kind) => latencies(kind, (run, site) => partOf(run, site).latencyMs[kind])),
+  ...(["fast", "slow", "fastRate"] as const).map((key) => total(key, (run) => run.paths?.[key])),
+  total("messages", (run) => run.messages?.count),
+  total("bytes", (run) => run.messages?.bytes),
+  // Despite its released name this is per operation.
+  total("messagesPerCommand", (run) => metricNamed("messages").of(run)),
+  total("leaderChanges", (run) => run.leaderChanges),
+  total("longestStallMs", (run) => run.longestStallMs),
+  ...(["rateOpsPerSec", "arrivals", "outstanding", "offeredOpsPerSec", "dropped"] as const).map((key) =>
+    total(key, (run) => run.openLoop?.[key]),
+  ),
+  // These two describe the requests that were sent, so dropped ones do not count.
+  ...latencies(
+    "late",
+    (run, site) => openLoopOf(run, site)?.lateMs,
+    () => 0,
+  ),
+  ...latencies(
+    "coordinated",
+    (run, site) => openLoopOf(run, site)?.coordinatedMs,
+    (run) => run.failed + run.unknown,
+  ),
+  ...(
+    ["linearizable", "ledger", "converged", "exactlyOnce", "durable", "agreement", "leaders", "invariants"] as const
+  ).map(check),
+  ["paxbench", (run) => run.environment.paxbench],
+  ["git", (run) => run.environment.git],
+  ["source", (run) => run.source],
+  total("fastRateOfRequests", (run) => run.paths?.fastRateOfRequests),
+  total("requestsP50", (run) => run.paths?.requestsP50),
+  ["readBy", readByIn],
+  ["durability", (run) => run.environment.durability],
+  check("reads"),
+  ...operationKinds.flatMap((kind) => [
+    total(`${kind}.opsPerSec`, (run) => run.throughputByOperation?.[kind]),
+    ...latencies(kind, (run, site) => partOf(run, site).latencyMs.byOperation?.[kind]),
+  ]),
+];
+
+const ofTransactions = [
+  "commits",
+  "crossGroup",
+  "aborts",
+  "retries",
+  "lockWaits",
+  "expiredReads",
+  "audits",
+  "commitsPerSec",
+  "writeCommits",
+  "writeCommitsPerSec",
+] as const;
+
+/** These follow the columns of a sweep. Add a new column at the end, so that every released one keeps its position. */
+const laterColumns: readonly Column[] = [
+  check("liveness"),
+  // The rows of sites repeat the caveats, because a filter may keep only those rows.
+  ["toleratedFailures", (run) => run.toleratedFailures],
+  ["limit", (run) => run.limit?.by],
+  ["limitDetail", (run) => run.limit?.detail],
+  [
+    "nonDefault",
+    ({ nonDefault = {} }) =>
+      Object.entries(nonDefault)
+        .map(([name, value]) => `${name}=${value}`)
+        .join(" "),
+  ],
+  ...(["log", "index", "lease", "quorum", "local"] as const).map(readPath),
+  ["warnings", (run) => run.warnings.map(({ rule }) => rule).join(" ")],
+  ["lastLeader", (run) => run.leaders?.at(-1)?.site],
+  ["replicaSites", (run) => run.replicaSites?.join("+")],
+  ["partitions", partitionCount],
+  ["spread", (run) => run.partitioning?.spread.toString()],
+  ["managerReplicas", (run) => (partitionCount(run) > 1 ? run.partitioning!.managerReplicas : null)],
+  total("busiestPartitionShare", ({ partitions, completed }) =>
+    partitions && completed > 0 ? Math.max(...partitions.map((each) => each.completed)) / completed : null,
+  ),
+  readPath("snapshot"),
+  check("serializable"),
+  ...ofTransactions.map((key) => total(`transactions.${key}`, (run) => run.transactions?.[key])),
+  ["scenario", (run) => run.scenario],
+  total("longestWaitMs", (run) => run.longestWaitMs),
+  ["replicaCpu", (run) => run.replicaCpu],
 ];
 
 /** Returns the text of `runs.csv`. Each key in `varied` gets a column `vary.<key>`. */
-export const csvOf = (runs: readonly RunResult[], varied: readonly string[]): string =>
-  csvText([...columns, ...varied.map(variedColumn), ...laterColumns], runs.flatMap(rowsOf));
-
-const variedColumn = (key: string): string => `vary.${key}`;
-
-type Row = Readonly<Record<string, string | number | null | undefined>>;
-
-const rowsOf = (run: RunResult): Row[] => {
-  const common = {
-    protocol: run.protocol,
-    external: String(run.external),
-    transport: run.transport,
-    simulated: String(run.simulated),
-    costs: run.costs?.name,
-    replicaCpu: run.replicaCpu,
-    topology: run.topology,
-    replicas: run.replicas,
-    replicaSites: run.replicaSites?.join("+"),
-    partitions: partitionCount(run),
-    spread: run.partitioning ? String(run.partitioning.spread) : null,
-    managerReplicas: partitionCount(run) > 1 ? run.partitioning!.managerReplicas : null,
-    leader: run.leader,
-    lastLeader: run.leaders?.at(-1)?.site,
-    workload: run.workload.name,
-    conflict: run.conflictRate?.nominal,
-    conflictMeasured: measuredConflictOf(run),
-    clientsPerSite: run.clientsPerSite,
-    readBy: readByIn(run),
-    durability: run.environment.durability,
-    scenario: run.scenario,
-    seed: run.seed,
-    repeat: run.repeat,
-    durationMs: run.durationMs,
-    paxbench: run.environment.paxbench,
-    git: run.environment.git,
-    source: run.source,
-    // The rows of sites repeat the caveats, because a filter may keep only those rows.
-    toleratedFailures: run.toleratedFailures,
-    limit: run.limit?.by,
-    limitDetail: run.limit?.detail,
-    nonDefault: Object.entries(run.nonDefault ?? {})
-      .map(([name, value]) => `${name}=${value}`)
-      .join(" "),
-    warnings: run.warnings.map(({ rule }) => rule).join(" "),
-    ...Object.fromEntries(Object.entries(run.varied ?? {}).map(([key, value]) => [variedColumn(key), value])),
-  };
-  const { interference: _, ...paths } = run.paths ?? {};
-  const all: Row = {
-    ...common,
-    site: "all",
-    completed: run.completed,
-    failed: run.failed,
-    unknown: run.unknown,
-    throughputOpsPerSec: run.throughputOpsPerSec,
-    ...allLatencies(run.latencyMs, run),
-    "read.opsPerSec": run.throughputByOperation?.read,
-    "write.opsPerSec": run.throughputByOperation?.write,
-    ...paths,
-    messages: run.messages?.count,
-    bytes: run.messages?.bytes,
-    // Despite its released name this is per operation.
-    messagesPerCommand: metricNamed("messages").of(run),
-    leaderChanges: run.leaderChanges,
-    longestStallMs: run.longestStallMs,
-    longestWaitMs: run.longestWaitMs,
-    busiestPartitionShare: busiestShare(run),
-    ...openLoop(run),
-    ...readPaths(run),
-    ...Object.fromEntries(Object.entries(run.transactions ?? {}).map(([key, value]) => [`transactions.${key}`, value])),
-    ...Object.fromEntries(Object.entries(run.checks).map(([check, verdict]) => [check, String(verdict)])),
-  };
-  const sites = run.sites.map((site, index): Row => ({
-    ...common,
-    site: site.site,
-    // A site's latencies include replies after the window, whereas its throughput does not.
-    completed: run.completed && Math.round((run.completed * site.throughputOpsPerSec) / run.throughputOpsPerSec),
-    throughputOpsPerSec: site.throughputOpsPerSec,
-    ...allLatencies(site.latencyMs, run, index),
-  }));
-  return [all, ...sites];
-};
-
-const busiestShare = ({ partitions, completed }: RunResult): number | null =>
-  partitions && completed > 0 ? Math.max(...partitions.map((each) => each.completed)) / completed : null;
-
-const readPaths = ({ readPaths: paths }: RunResult): Row =>
-  paths === undefined ? {} : Object.fromEntries(readKinds.map((kind) => [`readPaths.${kind}`, paths[kind] ?? 0]));
-
-const openLoop = ({ openLoop: values, failed, unknown }: RunResult): Row => {
-  if (values === null) return {};
-  const { lateMs: late, coordinatedMs: coordinated, autoOutstanding: _, ...others } = values;
-  // These two describe the requests that were sent, so dropped ones do not count.
-  return { ...others, ...latencies({ late }, 0), ...latencies({ coordinated }, failed + unknown) };
-};
-
-const allLatencies = ({ byOperation, ...kinds }: Latencies, run: RunResult, site?: number): Row =>
-  latencies({ ...kinds, ...byOperation }, unansweredAt(run, site));
-
-const latencies = (values: Readonly<Record<string, LatencySummary>>, unanswered: number): Row =>
-  Object.fromEntries(
-    Object.entries(values).flatMap(([kind, all]) =>
-      latencyColumns.map((at) => [`${kind}.${at}`, at === "count" ? all.count : statisticOf(all, at, unanswered)]),
+export const csvOf = (runs: readonly RunResult[], varied: readonly string[]): string => {
+  const ofSweep = varied.map((key): Column => [`vary.${key}`, (run) => run.varied?.[key]]);
+  const columns = [...firstColumns, ...ofSweep, ...laterColumns];
+  const rows = runs.flatMap((run) =>
+    [undefined, ...run.sites.keys()].map((site) =>
+      Object.fromEntries(columns.map(([name, of]) => [name, of(run, site)])),
     ),
   );
+  return csvText(
+    columns.map(([name]) => name),
+    rows,
+  );
+};

@@ -1,6 +1,6 @@
 /** The rules for runs in which no reply came, or in which the replies stopped. Both make the exit code 3. */
 import { hadFaults } from "./degraded.ts";
-import { sum } from "./interval.ts";
+import { sum } from "../../sdk/core/lists.ts";
 import type { RunResult } from "./result.ts";
 import { type Rule, warned } from "./warning-rules.ts";
 

@@ -1,10 +1,10 @@
 /** Finds the steps of a scenario that hit some runs and spared others. */
-import { groupName, isClusterWide, type Fault, type FaultCounts } from "../../cluster/faults/scenario.ts";
-import { sum } from "./interval.ts";
+import { kinds, type Kind } from "../../cluster/faults/kinds.ts";
+import { groupName, isClusterWide, type FaultCounts } from "../../cluster/faults/scenario.ts";
+import { sum } from "../../sdk/core/lists.ts";
 import type { Faults, RunResult } from "./result.ts";
 
 type Runs = readonly Pick<RunResult, "faults">[];
-type Kind = Fault["type"];
 
 /** Returns the kinds of step that were skipped in one of the runs, or that hit nothing there. */
 export const missedKinds = (runs: Runs): Kind[] => [
@@ -42,9 +42,6 @@ function tallyOf(faults: Faults): Tally {
   return tally;
 }
 
-/** These steps do nothing to a replica that is down. */
-const needRunning: readonly Kind[] = ["crash", "isolate", "pause", "slow", "slowDisk", "clock"];
-
 /**
  * Returns the steps that waited in vain for their moment, or whose replica was out already. Where nobody is elected, a
  * second `crash: leader` means the same replica as the first.
@@ -62,7 +59,7 @@ function withoutVictim({ events }: Faults): Kind[] {
       return [];
     }
     const wasOut =
-      (needRunning.includes(fault.type) && down.has(name)) || (fault.type === "isolate" && isolated.has(name));
+      (kinds[fault.type].needsRunning && down.has(name)) || (fault.type === "isolate" && isolated.has(name));
     if (replica !== "all" && fault.type === "isolate") isolated.add(name);
     if (replica !== "all" && (fault.type === "crash" || typeof victim === "number")) down.add(name);
     return victim === null || wasOut ? [fault.type] : [];

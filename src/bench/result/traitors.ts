@@ -1,6 +1,7 @@
 /** The `traitors` section of a result, and the note that goes with every table and figure of such runs. */
 import type { NamedRuns } from "./caveats.ts";
 import type { RunResult } from "./result.ts";
+import { plural } from "../../sdk/core/lists.ts";
 
 export interface Traitors {
   /** The nodes that misbehaved at some time. No checker has looked at them since. */
@@ -15,8 +16,7 @@ export interface Traitors {
   readonly unexplainedDrop: string | null;
 }
 
-export const traitorsText = (count: number): string =>
-  count === 0 ? "no traitor" : `${count} traitor${count === 1 ? "" : "s"}`;
+export const traitorsText = (count: number): string => (count === 0 ? "no traitor" : plural(count, "traitor"));
 
 /** Returns one note for each series that tolerates traitors or had some. */
 export const traitorNotes = (series: readonly NamedRuns[]): string[] =>

@@ -1,7 +1,8 @@
 /** Detects a warm-up that was too short from the run's timeline. */
 import { disturbancesOf } from "./degraded.ts";
-import { byChance, mean, sum } from "./interval.ts";
+import { byChance } from "./interval.ts";
 import type { RunResult } from "./result.ts";
+import { mean, sum } from "../../sdk/core/lists.ts";
 
 type Observed = Pick<RunResult, "timeline" | "latencyMs" | "faults" | "warmupMs" | "simulated" | "steady">;
 

@@ -7,7 +7,7 @@ import type { LossyUsage } from "../../cluster/measure/usage.ts";
 import { cryptoKinds } from "../../cluster/measure/work.ts";
 import { accidentRules } from "./accidents.ts";
 import { hadFaults, isUndisturbed, signOfFailover } from "./degraded.ts";
-import { byChance, mean, sum, variance } from "./interval.ts";
+import { byChance, variance } from "./interval.ts";
 import { answeredOfOffered, isBehind } from "./limit.ts";
 import { maintenanceText } from "./maintenance.ts";
 import { packetLossRules } from "./packet-loss.ts";
@@ -20,6 +20,7 @@ import { traitorsText } from "./traitors.ts";
 import { attemptsOf, dominantShare, dominates } from "./transactions.ts";
 import { minBias, riseOf } from "./warm-up.ts";
 import type { Advice, Remedy, Rule } from "./warning-rules.ts";
+import { mean, sum } from "../../sdk/core/lists.ts";
 
 /** Keeps the names of the rules as a type, and nothing else of them. */
 const named = <Name extends string>(all: Record<Name, Rule<Observed>>) => all;

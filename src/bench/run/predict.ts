@@ -17,6 +17,7 @@ import type { RunResult } from "../result/result.ts";
 import { runExperiment } from "./experiment.ts";
 import { type ExperimentHooks, RunFailure } from "./job.ts";
 import type { MeasuredSites } from "./measured-sites.ts";
+import { settingName } from "../../sdk/core/setting.ts";
 
 /** A simulation of this many requests, times the replicas, takes about a minute. */
 const mostWork = 10_000_000;
@@ -110,7 +111,7 @@ async function flagsOf({ plan, measuredSites, topology, leader, chosenOptions }:
 function rankCommand({ topology, clients, workload, machine, conflict, set }: RunFlags): string {
   const load =
     workload === runDefaults.workload && machine === undefined
-      ? set.filter((one) => /^(?:reads|conflict)=/.test(one))
+      ? set.filter((one) => ["reads", "conflict"].includes(settingName(one)))
       : [];
   const flags = [...Object.entries({ topology, clients, conflict }), ...load.map((one) => ["set", one])];
   return ["paxbench rank", ...flags.flatMap(([name, value]) => (value ? `--${name} ${quoted(value)}` : []))].join(" ");

@@ -32,6 +32,7 @@ import { isBuiltIn } from "../../hosts/plugins/modules.ts";
 import { digestOf } from "../inputs.ts";
 import { isOwnFile } from "../plan/catalog.ts";
 import { ageOf } from "../result/topology-age.ts";
+import { isSetIn } from "../plan/flags.ts";
 
 export const resultOf = (planned: Plan, run: PlannedRun, outcome: Outcome, given: Environment): RunResult => {
   const measuredSites = outcome.roundTrips && new MeasuredSites(planned, outcome.roundTrips);
@@ -239,7 +240,7 @@ const diagnosisOf = (plan: Plan, run: PlannedRun, outcome: Outcome, result: RunR
       requestShare: (outcome.io?.requests ?? []).reduce((most, { time }) => Math.max(most, time / measured), 0),
       lossy: outcome.io?.lossy,
       generatorRemedies: generatorRemediesOf(plan, run, result.environment.cores),
-      wantsNoReads: plan.workload.options["reads"] === 0 && plan.typed.set.some((one) => one.startsWith("reads=")),
+      wantsNoReads: plan.workload.options["reads"] === 0 && isSetIn(plan.typed, "reads"),
       loadMoves: harness.shift > 0,
       outside,
       profiled: plan.profiles !== null,

@@ -6,7 +6,7 @@ import { readKinds, type ReadKind } from "../../sdk/core/read-kind.ts";
 import { isFailure } from "../../cluster/faults/scenario.ts";
 import type { Counts } from "../../cluster/measure/recorder.ts";
 import { askOf, splitOf } from "../plan/per-protocol.ts";
-import { runDefaults } from "../plan/flags.ts";
+import { isSetIn, runDefaults } from "../plan/flags.ts";
 import { harnessOptions } from "../plan/harness-options.ts";
 import { limitsOf } from "../plan/hosts.ts";
 import { betterLeader } from "../plan/leader.ts";
@@ -15,6 +15,7 @@ import { harnessName, shadowingOptions } from "../plan/precedence.ts";
 import { defaultsOf, isProtocol, type SubjectUse } from "../plan/subject.ts";
 import type { RunResult } from "../result/result.ts";
 import type { Outcome } from "./outcome.ts";
+import { settingName, withoutOwner } from "../../sdk/core/setting.ts";
 
 type Terms = Pick<
   RunResult,
@@ -56,12 +57,10 @@ const betterLeaderOf = (plan: Plan, protocol: SubjectUse): Pick<Terms, "betterLe
   return { betterLeader: { site: plan.sites[found.replica]!, latencyMs, insteadOfMs } };
 };
 
-const bareName = (setting: string): string => setting.split("=", 1)[0]!.split(".").at(-1)!.trim().toLowerCase();
-
 /** Flags can set the options of a workload, and a cluster's file has options too, so neither are the harness' choice. */
 const automaticOptionsOf = (plan: Plan, protocol: SubjectUse): Pick<Terms, "automaticOptions"> => {
-  const given = [...plan.typed.set, ...Object.keys(plan.workload.options)].map(bareName);
-  const automaticOptions = Object.keys(nonDefaultOf(plan, protocol)).filter((key) => !given.includes(bareName(key)));
+  const isGiven = (name: string): boolean => isSetIn(plan.typed, name) || Object.hasOwn(plan.workload.options, name);
+  const automaticOptions = Object.keys(nonDefaultOf(plan, protocol)).filter((key) => !isGiven(withoutOwner(key)));
   return plan.cluster === null && automaticOptions.length > 0 ? { automaticOptions } : {};
 };
 
@@ -77,7 +76,8 @@ export const optionsOf = ({ harness, typed, cluster }: Plan, subject: SubjectUse
   const { arrivals: _, outstanding: __, generators, split: ___, packetLoss, ...others } = harness;
   const loss = packetLoss > 0 && { packetLoss };
   const isSplitGiven =
-    (subject.split ?? cluster?.config.split) !== undefined || typed.set.some((each) => /^(run\.)?split=/.test(each));
+    (subject.split ?? cluster?.config.split) !== undefined ||
+    typed.set.some((each) => ["split", `${harnessName}.split`].includes(settingName(each)));
   const listed = {
     ...others,
     ...loss,

@@ -5,8 +5,8 @@
 import { UsageError } from "../../sdk/core/errors.ts";
 import { parseList } from "../../sdk/core/spelling.ts";
 import { notice } from "../../sdk/text/notices.ts";
-import { keyOf } from "./overrides.ts";
 import type { PlanFile } from "./plan-file.ts";
+import { settingName, settingValue } from "../../sdk/core/setting.ts";
 
 /** These flags define the experiment of a plan. A sweep never drops them, because its results would answer a different question. */
 export const experimentKeys = ["protocol", "topology", "sites", "workload", "scenario"] as const;
@@ -135,10 +135,10 @@ const droppable = (file: PlanFile, typed: readonly string[]): Setting[] => {
   const aliases = textsIn(file, "protocol")
     .flatMap(parseList)
     .filter((item) => item.includes("="))
-    .map(keyOf);
+    .map(settingName);
   return [
     ...Object.entries(run).map(([key, value]): Setting => ({ key, text: String(value), section: "run" })),
-    ...set.map((each): Setting => ({ key: keyOf(each), text: each.slice(each.indexOf("=") + 1), section: "set" })),
+    ...set.map((each): Setting => ({ key: settingName(each), text: settingValue(each), section: "set" })),
     ...file.axes.flatMap(({ key, texts }) => texts.map((text): Setting => ({ key, text, section: "vary" }))),
   ].filter(({ key, section }) =>
     section === "set" ? !aliases.some((alias) => key.startsWith(`${alias}.`)) : !kept.includes(key),
@@ -163,7 +163,7 @@ const without = (file: PlanFile, dropped: readonly Setting[]): PlanFile => {
     asked: axes.length < file.axes.length ? {} : keeps("run", "sites") ? file.asked : unasked,
     run: {
       ...Object.fromEntries(Object.entries(file.run).filter(([key]) => keeps("run", key))),
-      ...(set && { set: set.filter((each) => keeps("set", keyOf(each))) }),
+      ...(set && { set: set.filter((each) => keeps("set", settingName(each))) }),
     },
     axes,
   };

@@ -3,8 +3,9 @@ import { UsageError } from "../../sdk/core/errors.ts";
 import { notice } from "../../sdk/text/notices.ts";
 import { runDefaults } from "../plan/flags.ts";
 import { haveSameKeys, isSameKey, pointOf } from "./impossible.ts";
-import { keyOf, textOf, type SweepFlags } from "./overrides.ts";
+import { type SweepFlags } from "./overrides.ts";
 import { problemOfKey, valuesOf, variedFlags } from "./vary.ts";
+import { settingName, settingValue } from "../../sdk/core/setting.ts";
 
 /** A value of the command line that looks like a list or a range. */
 export interface List {
@@ -24,7 +25,7 @@ const isSeveral = ({ key, text }: List): boolean =>
 
 const valuesIn = ({ flags, typed }: SweepFlags): List[] => [
   ...variedFlags.filter((key) => typed.has(key)).map((key) => ({ key, text: String(flags[key]) })),
-  ...flags.set.map((setting) => ({ key: keyOf(setting), text: textOf(setting), setting })),
+  ...flags.set.map((setting) => ({ key: settingName(setting), text: settingValue(setting), setting })),
 ];
 
 export const listsIn = (given: SweepFlags): List[] =>
@@ -43,7 +44,7 @@ export const withVaried = (given: SweepFlags, list: List): SweepFlags => {
   if (typeof values === "string") throw new UsageError(`${spelling(list)}: ${values}`);
   if (/^\d{1,2}(?:,\d{3})+$/.test(text))
     notice(`${spelling(list)} is read as ${values.length} values, not as one number`);
-  const placeOf = (axis: string): number => given.order?.indexOf(keyOf(axis)) ?? 0;
+  const placeOf = (axis: string): number => given.order?.indexOf(settingName(axis)) ?? 0;
   return {
     ...given,
     flags: {

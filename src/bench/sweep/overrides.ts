@@ -19,6 +19,7 @@ import { timerValueOf } from "../plan/timers.ts";
 import { lacksSites } from "../plan/topology.ts";
 import { definitionIn, hasValue, type Asked, type PlanFile } from "./plan-file.ts";
 import type { Axis, PointFlags } from "./vary.ts";
+import { settingName, settingValue } from "../../sdk/core/setting.ts";
 
 /** The command line of a sweep. */
 export interface SweepFlags {
@@ -43,14 +44,16 @@ export interface Merged {
 /** The command line overrides the file's value of a flag or option, whether or not the file varies it. */
 export const merged = ({ flags, typed }: SweepFlags, file: PlanFile | null, typedAxes: readonly Axis[]): Merged => {
   if (file === null) return { flags, axes: typedAxes };
-  const set = new Set(flags.set.map(keyOf));
+  const set = new Set(flags.set.map(settingName));
   const overruled = (key: string): boolean => typed.has(key) || set.has(key);
   const axes = file.axes
     .filter(({ key }) => !overruled(key))
     .map((axis) => typedAxes.find(({ key }) => key === axis.key) ?? axis);
   const varied = new Set(typedAxes.map(({ key }) => key));
   const typedFlags = Object.fromEntries(Object.entries(flags).filter(([name]) => typed.has(name)));
-  const fileSet = (file.run.set ?? []).filter((setting) => !overruled(keyOf(setting)) && !varied.has(keyOf(setting)));
+  const fileSet = (file.run.set ?? []).filter(
+    (setting) => !overruled(settingName(setting)) && !varied.has(settingName(setting)),
+  );
   // What a plan says about its own topology file does not hold for another one.
   const { "one-way": _oneWay, "topology-fields": _fields, ...withoutHints } = file.run;
   const hasTopology = file.run.topology !== undefined || file.axes.some(({ key }) => key === "topology");
@@ -92,7 +95,7 @@ export const lengthened = (point: PointFlags, { longer }: PlanFile): PointFlags 
 };
 
 const isKept = (setting: string, { set }: RunFlags): boolean =>
-  set.includes(setting) && set.every((other) => other === setting || keyOf(other) !== keyOf(setting));
+  set.includes(setting) && set.every((other) => other === setting || settingName(other) !== settingName(setting));
 
 /** Keeps the titles of those aliases that still have the protocol and the settings that the plan gives them. */
 export const withTrueTitles = (
@@ -109,10 +112,6 @@ export const withTrueTitles = (
   );
   return kept.length === 0 ? rest : { ...rest, titles: Object.fromEntries(kept) };
 };
-
-export const keyOf = (setting: string): string => setting.split("=")[0]!.trim();
-
-export const textOf = (setting: string): string => setting.slice(setting.indexOf("=") + 1).trim();
 
 /** Every point is run with each protocol, so varying the protocol is the same as naming several. */
 export const withProtocols = ({ flags, axes }: Merged): RunFlags => {
@@ -138,7 +137,7 @@ export const modulesOf = async (all: Merged, cwd: string): Promise<(Loaded | Loa
 /** A plan's tables show its aliases, so users type them. But `-p` replaces the list that defines them. */
 export const refuseBareAliases = async (file: PlanFile, all: Merged, cwd: string): Promise<void> => {
   for (const { alias, spec } of namedProtocols(withProtocols(all).protocol, cwd)) {
-    const defined = file.run.protocol?.find((item) => item.includes("=") && keyOf(item) === spec);
+    const defined = file.run.protocol?.find((item) => item.includes("=") && settingName(item) === spec);
     if (alias === null && defined !== undefined && (await protocolsIn([spec], cwd)).length === 0)
       throw new UsageError(`--protocol ${spec}: this name is an alias in the plan; write it as ${defined}`);
   }
@@ -169,16 +168,21 @@ const qualifiedNames = (name: string, modules: Modules): string[] => {
 export const withoutTyped = (file: PlanFile, typed: readonly string[], given: RunFlags, modules: Modules): PlanFile => {
   const hiding = new Set(typed.flatMap((name) => qualifiedNames(name, modules)).filter((key) => !typed.includes(key)));
   const { conflict, set, ...run } = file.run;
-  for (const alias of (run.protocol ?? []).filter((item) => item.includes("=")).map(keyOf))
-    for (const setting of (set ?? []).filter((each) => each.startsWith(`${alias}.`) && hiding.has(keyOf(each))))
-      if (!given.set.some((each) => `${alias}.${each}` === setting))
+  for (const alias of (run.protocol ?? []).filter((item) => item.includes("=")).map(settingName))
+    for (const setting of (set ?? []).filter((each) => each.startsWith(`${alias}.`) && hiding.has(settingName(each))))
+      if (
+        !given.set.some(
+          (each) =>
+            `${alias}.${settingName(each)}` === settingName(setting) && settingValue(each) === settingValue(setting),
+        )
+      )
         notice(`the flags replace the plan's ${setting}, so the name ${alias} may not fit its runs`);
   return {
     ...file,
     run: {
       ...run,
       ...(conflict !== undefined && !typed.includes("conflict") && { conflict }),
-      ...(set && { set: set.filter((setting) => !hiding.has(keyOf(setting))) }),
+      ...(set && { set: set.filter((setting) => !hiding.has(settingName(setting))) }),
     },
     axes: file.axes.filter(({ key }) => !hiding.has(key)),
   };
@@ -188,8 +192,9 @@ export const withoutTyped = (file: PlanFile, typed: readonly string[], given: Ru
 export const refuseHiddenAxes = ({ flags, axes }: Merged, modules: Modules): void => {
   for (const { key, texts } of axes)
     for (const name of qualifiedNames(key, modules)) {
-      const setting = flags.set.find((each) => keyOf(each) === name);
-      const own = setting === undefined ? (axes.find((axis) => axis.key === name)?.texts ?? []) : [textOf(setting)];
+      const setting = flags.set.find((each) => settingName(each) === name);
+      const own =
+        setting === undefined ? (axes.find((axis) => axis.key === name)?.texts ?? []) : [settingValue(setting)];
       const label = texts.find((text) => own.some((each) => each !== text));
       if (label === undefined) continue;
       throw new UsageError(
@@ -212,13 +217,14 @@ export const timersIn = (
     { name: harnessName, options: harnessOptions },
     ...modules.filter((each) => "name" in each).map(({ name, module }) => ({ name, options: module.options })),
   ];
-  const timers = set.filter((setting) => all.flags.set.includes(setting) && !typed.includes(keyOf(setting)));
+  const timers = set.filter((setting) => all.flags.set.includes(setting) && !typed.includes(settingName(setting)));
   return Object.fromEntries(
     timers.flatMap((setting) => {
-      const key = keyOf(setting);
+      const key = settingName(setting);
       const [ms] = owners.flatMap(
         ({ name, options }) =>
-          timerValueOf(options, key.startsWith(`${name}.`) ? key.slice(name.length + 1) : key, textOf(setting)) ?? [],
+          timerValueOf(options, key.startsWith(`${name}.`) ? key.slice(name.length + 1) : key, settingValue(setting)) ??
+          [],
       );
       return ms === undefined ? [] : [[key, ms / scaleIn(set)]];
     }),
@@ -229,14 +235,14 @@ export const scaleKeys = [`${harnessName}.timeoutScale`, "timeoutScale"];
 
 /** Returns 1 for an invalid value, which planning then reports. */
 const scaleIn = (set: readonly string[]): number => {
-  const [setting = ""] = scaleKeys.flatMap((key) => set.filter((each) => keyOf(each) === key));
-  return harnessOptions.timeoutScale.parse(textOf(setting)) ?? 1;
+  const [setting = ""] = scaleKeys.flatMap((key) => set.filter((each) => settingName(each) === key));
+  return harnessOptions.timeoutScale.parse(settingValue(setting)) ?? 1;
 };
 
 export const withScaledTimers = (flags: RunFlags, timers: Timers): RunFlags => ({
   ...flags,
   set: flags.set.map((setting) => {
-    const key = keyOf(setting);
+    const key = settingName(setting);
     return Object.hasOwn(timers, key)
       ? `${key}=${Math.max(1, Math.round(timers[key]! * scaleIn(flags.set)))}`
       : setting;

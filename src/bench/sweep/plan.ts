@@ -20,7 +20,6 @@ import { generatorCounts } from "../plan/generators.ts";
 import { atPoint, attempt, isSameKey, textsIn, withoutImpossible } from "./impossible.ts";
 import { listsIn, mayHaveLists, refusedList, wasOneValue, withVaried } from "./lists.ts";
 import {
-  keyOf,
   lengthened,
   merged,
   modulesOf,
@@ -39,6 +38,7 @@ import {
 } from "./overrides.ts";
 import { refuseSizesAtFixedSites } from "./fixed-sites.ts";
 import { remedyFor } from "./remedy.ts";
+import { settingName } from "../../sdk/core/setting.ts";
 
 /** One combination of the varied values. */
 export interface SweepPoint {
@@ -120,7 +120,7 @@ const sweepAsTyped = async (given: SweepFlags, file: PlanFile | null, cwd: strin
   const changed = [...given.typed].filter((key) => key !== "topology" || given.flags.topology !== file.run.topology);
   return withoutImpossible(
     file,
-    [...changed, ...given.vary.map(keyOf)],
+    [...changed, ...given.vary.map(settingName)],
     (rest) => sweepWith(given, rest, cwd),
     (rest) => sweepWith(untyped, rest, cwd),
   );
@@ -132,7 +132,7 @@ const sweepWith = async (given: SweepFlags, loaded: PlanFile | null, cwd: string
   const varied = typedAxes.find(({ key }) => key === "sites" && !shadowed.includes(key));
   const file = loaded && movedTo(given.flags.sites === undefined ? varied?.texts : [given.flags.sites], loaded);
   const isOption = ({ key }: Axis): boolean => key !== "protocol" && isOptionKey(key, shadowed);
-  const options = [...typedAxes.filter(isOption).map(({ key }) => key), ...given.flags.set.map(keyOf)];
+  const options = [...typedAxes.filter(isOption).map(({ key }) => key), ...given.flags.set.map(settingName)];
   const whole = merged(given, file, typedAxes);
   if (file) await refuseBareAliases(file, whole, cwd);
   const modules = await modulesOf(whole, cwd);
@@ -332,9 +332,7 @@ const typedAxesOf = ({ vary, flags, typed }: SweepFlags, shadowed: readonly stri
   const axes = vary.map((text) => parseAxis(text, shadowed));
   for (const [index, { key }] of axes.entries()) {
     const twice =
-      axes.findIndex((axis) => axis.key === key) < index ||
-      typed.has(key) ||
-      flags.set.some((setting) => setting.startsWith(`${key}=`));
+      axes.findIndex((axis) => axis.key === key) < index || typed.has(key) || flags.set.map(settingName).includes(key);
     if (twice) throw new UsageError(`--vary ${vary[index]!}: ${key} is given twice`);
   }
   return axes;
@@ -349,7 +347,7 @@ const withoutIdle = (point: PointFlags, shadowed: readonly string[]): PointFlags
     ...(shadowed.includes(name) ? [] : [name]),
     `${harnessName}.${name}`,
   ]);
-  const set = point.flags.set.filter((setting) => !idle.includes(keyOf(setting)));
+  const set = point.flags.set.filter((setting) => !idle.includes(settingName(setting)));
   return { ...point, flags: { ...point.flags, set } };
 };
 
@@ -386,5 +384,5 @@ const planOfPoint = async (
 const keysIn = ({ axes, run }: PlanFile): string[] => [
   ...axes.map(({ key }) => key),
   ...Object.keys(run),
-  ...(run.set ?? []).map(keyOf),
+  ...(run.set ?? []).map(settingName),
 ];

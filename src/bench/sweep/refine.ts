@@ -9,6 +9,7 @@ import type { RunResult, Varied } from "../result/result.ts";
 import { withScaledTimers } from "./overrides.ts";
 import type { SweepPlan, SweepPoint } from "./plan.ts";
 import { variedFlags } from "./vary.ts";
+import { settingName } from "../../sdk/core/setting.ts";
 
 /**
  * Plans the `wanted` points, which have new values of `key`, with each seed of the sweep. It leaves out the values that
@@ -55,7 +56,7 @@ export const whatChanged = async (
 };
 
 const movedTo = (flags: RunFlags, key: string, text: string): RunFlags => {
-  const index = flags.set.findLastIndex((setting) => setting.startsWith(`${key}=`));
+  const index = flags.set.findLastIndex((setting) => settingName(setting) === key);
   if (index >= 0) return { ...flags, set: flags.set.with(index, `${key}=${text}`) };
   return variedFlags.some((flag) => flag === key) ? { ...flags, [key]: text } : flags;
 };

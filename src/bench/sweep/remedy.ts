@@ -8,8 +8,9 @@ import { scenarioNames } from "../plan/scenario.ts";
 import { cloudRegions } from "../plan/sites.ts";
 import { topologyNames } from "../plan/topology.ts";
 import { experimentKeys, pointOf, textsIn, workloadAxesOf } from "./impossible.ts";
-import { keyOf, type SweepFlags } from "./overrides.ts";
+import { type SweepFlags } from "./overrides.ts";
 import type { PlanFile } from "./plan-file.ts";
+import { settingName } from "../../sdk/core/setting.ts";
 
 type Key = (typeof experimentKeys)[number];
 
@@ -24,7 +25,7 @@ interface Refused {
 /** Returns the end of the refusal's message, or null if the flags do not rule out anything that the plan is about. */
 export const remedyFor = async (refusal: UsageError, refused: Refused): Promise<string | null> => {
   const { given, file } = refused;
-  const typed = [...given.typed, ...given.vary.map(keyOf)];
+  const typed = [...given.typed, ...given.vary.map(settingName)];
   const own = experimentKeys.filter((key) => !typed.includes(key) && textsIn(file, key).length > 0);
   const named = own.filter((key) => refusal.keys.includes(key));
   const keeps = (key: Key): string =>

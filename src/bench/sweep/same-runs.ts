@@ -7,8 +7,8 @@ import type { Plan } from "../plan/planned.ts";
 import { harnessName } from "../plan/precedence.ts";
 import { defaultsOf, type PluginUse, type SubjectUse } from "../plan/subject.ts";
 import { sweepAskedFor } from "./folder.ts";
-import { keyOf } from "./overrides.ts";
 import type { SweepPlan } from "./plan.ts";
+import { settingName } from "../../sdk/core/setting.ts";
 
 /** Identifies a sweep except for its options. Runs are merged by their numbers, so `-p all` must have meant the same protocols. */
 export const campaignOf = (sweep: SweepPlan): string =>
@@ -104,7 +104,7 @@ const ofPlugins = (a: Plan, b: Plan): Difference[] => {
 /** An option of the harness counts only if it was typed. */
 const ofHarness = (a: Plan, b: Plan): Difference[] => {
   const defaults = defaultsOf({ options: harnessOptions });
-  const typed = [...a.typed.set, ...b.typed.set].map(keyOf);
+  const typed = [...a.typed.set, ...b.typed.set].map(settingName);
   const counts = (name: string): boolean => typed.includes(name) || typed.includes(`${harnessName}.${name}`);
   return differencesIn("", { options: { ...a.harness }, defaults }, { options: { ...b.harness }, defaults }, counts);
 };

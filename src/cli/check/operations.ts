@@ -20,11 +20,12 @@ import { orderLines } from "../../check/order-text.ts";
 import { machineKey } from "../../check/recorded-history.ts";
 import type { SequentialWitness } from "../../check/sequential/check.ts";
 import { UsageError } from "../../sdk/core/errors.ts";
-import { counted, plainest, showVerdict, unread, writeLines, type CheckRequest } from "./verdict.ts";
+import { plainest, showVerdict, unread, writeLines, type CheckRequest } from "./verdict.ts";
 import type { Command } from "../command.ts";
 import { hintOn } from "./hints.ts";
 import { readHistories } from "./history-files.ts";
 import { bar, type ProgressLine } from "../progress.ts";
+import { plural } from "../../sdk/core/lists.ts";
 
 export interface CheckResult {
   readonly linearizable: boolean | "unknown";
@@ -91,13 +92,13 @@ export const checkOperationFiles = async (
 
   const elapsedMs = Math.round(limits.clock() - started);
   const { witness, limit, provesNothing, undecidedKeys = [] } = verdict;
-  const size = `${stopped === undefined ? "" : "the first "}${counted(invoked, "operation")} on ${counted(keys, "key")}`;
+  const size = `${stopped === undefined ? "" : "the first "}${plural(invoked, "operation")} on ${plural(keys, "key")}`;
   const holds = showVerdict(command, request, verdict, {
     property: isSequential ? "sequentially consistent" : "linearizable",
     size,
     elapsedMs,
     isCut,
-    atLimit: isSequential ? "" : ` with ${counted(undecidedKeys.length, "key")} undecided`,
+    atLimit: isSequential ? "" : ` with ${plural(undecidedKeys.length, "key")} undecided`,
   });
   if (html !== undefined && witness !== undefined) {
     const { timelinePage } = await import("../../report/timeline/page.ts");

@@ -10,9 +10,10 @@ import type { IsolationLevel, TransactionModel } from "../../check/serializabili
 import { TransactionReader } from "../../check/serializability/reader.ts";
 import { levelWords } from "../../check/serializability/text.ts";
 import { linesOf } from "../../sdk/text/file.ts";
-import { counted, plainest, showVerdict, unread, type CheckRequest } from "./verdict.ts";
+import { plainest, showVerdict, unread, type CheckRequest } from "./verdict.ts";
 import type { Command } from "../command.ts";
 import type { ProgressLine } from "../progress.ts";
+import { plural } from "../../sdk/core/lists.ts";
 
 export interface TransactionsResult extends TransactionVerdict {
   readonly model: TransactionModel;
@@ -46,7 +47,7 @@ export const checkTransactionFiles = async (
   );
   const stopped = read(reader, files, limits, progress);
   const [operations, keys] = [reader.history.count, reader.history.keyName.length];
-  const size = `${stopped === undefined ? "" : "the first "}${counted(operations, "transaction")} on ${counted(keys, "key")}`;
+  const size = `${stopped === undefined ? "" : "the first "}${plural(operations, "transaction")} on ${plural(keys, "key")}`;
   const { isCut } = reader;
   const verdict =
     stopped === undefined

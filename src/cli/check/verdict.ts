@@ -85,6 +85,3 @@ export const writeLines = (lines: Iterable<string>): void => {
   }
   process.stdout.write(chunk);
 };
-
-export const counted = (count: number, noun: string): string =>
-  `${count.toLocaleString("en-US")} ${noun}${count === 1 ? "" : "s"}`;

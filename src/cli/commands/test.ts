@@ -2,13 +2,14 @@
 import { join } from "node:path";
 import * as Flags from "@oclif/core/flags";
 import { UsageError } from "../../sdk/core/errors.ts";
-import { parseSettings, wholeNumber } from "../../sdk/core/option.ts";
+import { wholeNumber } from "../../sdk/core/option.ts";
 import { Command } from "../command.ts";
 import { byDefault, quietFlags, repeatable } from "../run-flags.ts";
 import { summaries } from "../summaries.ts";
 import { withShortLivedObjects } from "../../hosts/runtime/tuning/v8.ts";
 import { noProof } from "../../report/spacetime/finding.ts";
 import { failure, prose } from "../../report/terminal/terminal.ts";
+import { parseSettings } from "../../sdk/core/setting.ts";
 
 const caseFailed = 1;
 

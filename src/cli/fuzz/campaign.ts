@@ -20,9 +20,10 @@ import { loadProtocol, resolvePlugin } from "../../hosts/plugins/modules.ts";
 import { capabilitiesOf } from "../../sdk/core/capabilities.ts";
 import { UsageError } from "../../sdk/core/errors.ts";
 import { millisecond, second } from "../../sdk/core/ids.ts";
-import { parseDuration, parseSettings } from "../../sdk/core/option.ts";
+import { parseDuration } from "../../sdk/core/option.ts";
 import { parseWhole, parseList } from "../../sdk/core/spelling.ts";
 import { parseShard, seedsOfShard, type Shard } from "../../sdk/text/shard.ts";
+import { parseSettings } from "../../sdk/core/setting.ts";
 
 export interface FuzzFlags extends Pick<
   RunFlags,

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { Replayed } from "../../extras/fuzz/case-file.ts";
 import type { Tally } from "../../extras/fuzz/tally.ts";
 import type { Command } from "../command.ts";
-import { plural } from "../../report/text.ts";
+import { plural } from "../../sdk/core/lists.ts";
 import { table } from "../../report/terminal/table.ts";
 import { failure, prose } from "../../report/terminal/terminal.ts";
 import { findingHelp, findingMeaning, noProof } from "../../report/spacetime/finding.ts";

@@ -1,7 +1,8 @@
 /** Works out how long each fault lasted, so that figures can shade that time. */
 import { firstReplicas, membersOf, type Micros, type ReplicaId } from "../../sdk/core/ids.ts";
 import type { NodeId } from "../group/spec.ts";
-import { traitorSteps, type Fault } from "./scenario.ts";
+import { isOf } from "./kinds.ts";
+import type { Fault } from "./scenario.ts";
 
 /** A fault that was injected. Words such as `leader` are resolved to numbers. */
 export interface FaultEvent {
@@ -22,9 +23,6 @@ export interface Band {
   /** This equals `from` for a fault that takes no time. */
   readonly until: Micros;
 }
-
-const links: ReadonlySet<Fault["type"]> = new Set(["cut", "isolate", "only", "loss", "duplicate", "reorder", "delay"]);
-const machines: ReadonlySet<Fault["type"]> = new Set(["slow", "slowDisk", "clock", "pause", ...traitorSteps]);
 
 /** Returns the nodes of the group that a fault is for. */
 export type NodesOf = (fault: Fault) => readonly NodeId[];
@@ -60,7 +58,7 @@ const endOf = (fault: Fault, at: Micros, later: readonly FaultEvent[], nodesOf: 
   if (fault.type === "damage") return end;
   if (fault.type === "partition")
     return later.find((other) => other.fault.type === "partition" || heals(other.fault, fault))?.at ?? end;
-  if (!links.has(fault.type) && !machines.has(fault.type)) return at;
+  if (!isOf(fault.type, "link", "machine", "traitor")) return at;
   const healed = later.find((other) => heals(other.fault, fault))?.at ?? end;
   return fault.type === "pause" ? Math.min(at + fault.for, healed) : healed;
 };

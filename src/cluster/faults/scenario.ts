@@ -2,7 +2,8 @@
 import type { Micros, ReplicaId } from "../../sdk/core/ids.ts";
 import type { FaultKind } from "../../sdk/core/protocol.ts";
 import type { GroupId } from "../group/spec.ts";
-import type { MaintenanceSettings, MaintenanceType } from "./maintenance.ts";
+import { isOf, type FaultOf } from "./kinds.ts";
+import type { MaintenanceSettings } from "./maintenance.ts";
 import type { Quorums } from "./quorums.ts";
 
 /**
@@ -106,15 +107,11 @@ type Unscoped =
   | ({ readonly type: "heal" } & Partial<Link>);
 
 /** A fault of one machine that keeps running. */
-export type MachineFault = Extract<
-  Fault,
-  { readonly type: "crashBeforeSync" | "pause" | "slow" | "slowDisk" | "clock" }
->;
+export type MachineFault = FaultOf<"machine"> | Extract<Fault, { readonly type: "crashBeforeSync" }>;
 
-export const traitorSteps = ["twin", "silent", "corrupt", "lie"] as const;
-export type TraitorFault = Extract<Fault, { readonly type: (typeof traitorSteps)[number] }>;
+export type TraitorFault = FaultOf<"traitor">;
 
-export const isTreachery = (fault: Fault): fault is TraitorFault => traitorSteps.some((type) => type === fault.type);
+export const isTreachery = (fault: Fault): fault is TraitorFault => isOf(fault.type, "traitor");
 
 export const hasTraitors = (steps: readonly Step[] = []): boolean => steps.some(({ fault }) => isTreachery(fault));
 
@@ -144,16 +141,12 @@ export const isClusterWide = (fault: Fault): boolean => {
   return fault.type === "move" || (fault.type === "heal" && fault.from === undefined);
 };
 
-const changes: ReadonlySet<Fault["type"]> = new Set(["members", "add", "remove", "replace"]);
+export const changesMembers = ({ type }: Pick<Fault, "type">): boolean => isOf(type, "members");
 
-export const changesMembers = ({ type }: Pick<Fault, "type">): boolean => changes.has(type);
-
-export const isMaintenance = (fault: Fault): fault is Extract<Fault, { readonly type: MaintenanceType }> =>
-  fault.type === "transfer" || fault.type === "snapshot";
+export const isMaintenance = (fault: Fault): fault is FaultOf<"maintenance"> => isOf(fault.type, "maintenance");
 
 /** Returns whether the step breaks or heals something, and is not an operator's request. */
-export const isFailure = (fault: Fault): boolean =>
-  !changesMembers(fault) && !isMaintenance(fault) && fault.type !== "move";
+export const isFailure = ({ type }: Fault): boolean => !isOf(type, "members", "maintenance", "move");
 
 /** The number of steps of each type. A type that is absent had none. */
 export type FaultCounts = Partial<Record<Fault["type"], number>>;

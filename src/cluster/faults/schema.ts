@@ -7,7 +7,7 @@ const count = z.number().min(0);
 /** Any text passes, because a newer version may have added names. */
 const nameIn = <T extends string>() => z.string().transform((text) => excerpt(onOneLine(text)) as T);
 const end = z.union([nameIn<Exclude<Target, number>>(), z.number()]);
-export const fault: z.ZodType<Fault> = z.discriminatedUnion("type", [
+const shapes = z.discriminatedUnion("type", [
   z.looseObject({ type: z.enum(["crash", "crashBeforeSync", "wipe", "damage", "isolate"]), replica: end }),
   z.looseObject({ type: z.literal("restart"), replica: z.union([nameIn<"all">(), z.number()]) }),
   z.looseObject({ type: z.literal("crashNewLeader") }),
@@ -30,3 +30,6 @@ export const fault: z.ZodType<Fault> = z.discriminatedUnion("type", [
   z.looseObject({ type: z.literal("move"), range: count, to: count }),
   z.looseObject({ type: z.literal("heal"), from: end.exactOptional(), to: end.exactOptional() }),
 ]);
+
+/** This does not compile if a kind has no shape, whose results could then not be read. */
+export const fault: Fault["type"] extends z.output<typeof shapes>["type"] ? z.ZodType<Fault> : never = shapes;

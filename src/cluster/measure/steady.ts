@@ -1,5 +1,6 @@
 /** Detects the end of the warm-up from throughput alone, for `--warmup auto`. */
 import type { Micros } from "../../sdk/core/ids.ts";
+import { mean } from "../../sdk/core/lists.ts";
 
 /** The sampling window of throughput. MSER-5 batches five of them. */
 export const steadyWindow: Micros = 40_000;
@@ -71,8 +72,6 @@ const levelled = (values: readonly number[]): boolean => {
   const chance = Math.sqrt(mean(one) / one.length + mean(other) / other.length);
   return difference <= 0.05 * (mean(one) + mean(other)) || difference <= 3 * chance;
 };
-
-const mean = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0) / values.length;
 
 /** The length of a warm-up. `transient` is how long throughput was unsteady, or null if unmeasured or never steady. */
 export interface WarmedUp {

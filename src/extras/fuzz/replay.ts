@@ -1,7 +1,7 @@
 /** Builds the command line that reproduces a failure. */
-import { parseSettings } from "../../sdk/core/option.ts";
 import { quoted } from "../../sdk/text/shell.ts";
 import type { Failure } from "./task.ts";
+import { parseSettings } from "../../sdk/core/setting.ts";
 
 /** `protocol`, `workload` and `set` are as the user typed them. */
 export const replayOf = (

@@ -30,7 +30,7 @@ import { steadyWorkload } from "./steady.ts";
 import { transactionSettingsOf } from "./transactions.ts";
 import type { WalkCase } from "./schema.ts";
 import { workloadIn } from "./workload.ts";
-import { plural } from "../../report/text.ts";
+import { plural } from "../../sdk/core/lists.ts";
 
 /**
  * A checker's report. `liveness` means that requests stayed open although all faults were healed, `exception` that the

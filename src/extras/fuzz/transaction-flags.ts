@@ -1,12 +1,12 @@
 /** Decides from the flags of `fuzz` which runs have transactions, and which of their times are not drawn. */
 import { capabilitiesOf } from "../../sdk/core/capabilities.ts";
 import { UsageError } from "../../sdk/core/errors.ts";
-import { parseSettings } from "../../sdk/core/option.ts";
 import type { Protocol } from "../../sdk/core/protocol.ts";
 import type { CaseLimits } from "./case.ts";
 import { maxDrawnPartitions } from "./transactions.ts";
 import type { Plan } from "../../bench/plan/planned.ts";
 import { loadWorkload } from "../../hosts/plugins/modules.ts";
+import { parseSettings } from "../../sdk/core/setting.ts";
 
 interface Flags {
   readonly set: readonly string[];

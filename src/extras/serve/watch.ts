@@ -9,7 +9,7 @@ import type { NodeId } from "../../cluster/group/spec.ts";
 import type { Listening } from "./plan/listening.ts";
 import type { Plan, PlannedRun } from "../../bench/plan/planned.ts";
 import { transportNames } from "../../report/series/names.ts";
-import { plural } from "../../report/text.ts";
+import { plural } from "../../sdk/core/lists.ts";
 import { version } from "../../bench/result/environment.ts";
 import type { RunHooks } from "../../hosts/runtime/coordinator/outcome.ts";
 import { ClusterMonitor } from "./cluster-monitor.ts";

@@ -8,7 +8,7 @@ import type { SimulationOutcome } from "../../hosts/sim/simulation.ts";
 import type { SimulationHooks } from "../../hosts/sim/world.ts";
 import { historyFindings, type Subject } from "../fuzz/run-case.ts";
 import { simulateProtocol, type TestRun } from "./simulation.ts";
-import { plural } from "../../report/text.ts";
+import { plural } from "../../sdk/core/lists.ts";
 
 export interface ConformanceCase {
   readonly name: string;

@@ -2,7 +2,7 @@
 import { Trace } from "../../hosts/sim/trace.ts";
 import { findingHelp, findingMeaning } from "../../report/spacetime/finding.ts";
 import { storyOf } from "../../report/spacetime/story.ts";
-import { plural } from "../../report/text.ts";
+import { plural } from "../../sdk/core/lists.ts";
 import { replayOf } from "../fuzz/replay.ts";
 import type { Subject } from "../fuzz/run-case.ts";
 import { walkAgain } from "../fuzz/run-walk.ts";

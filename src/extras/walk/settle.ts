@@ -18,6 +18,7 @@ import type { CheckedGroup } from "../../hosts/sim/checked-group.ts";
 import { statesOf } from "../../hosts/sim/checked-replica.ts";
 import { quorumOf } from "./tolerance.ts";
 import type { Walk } from "./walk.ts";
+import { plural } from "../../sdk/core/lists.ts";
 
 const drainLimit: Micros = 30 * second;
 const requestTimeout: Micros = 2 * second;
@@ -52,7 +53,7 @@ export const whyUnsettled = (walk: Walk): { readonly kind: CheckName | "liveness
   if (open.length > 0 || operator.pending !== null) {
     const what =
       open.length > 0
-        ? `${open.length} request${open.length === 1 ? "" : "s"} still had no reply`
+        ? `${plural(open.length, "request")} still had no reply`
         : "a membership change had not completed";
     const statuses = replicasOf(walk, group).map(({ engine }) => engine?.status() ?? null);
     const lines = [`${what} ${when}`, ...statusLines(statuses)];

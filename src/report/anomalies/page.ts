@@ -4,7 +4,7 @@ import type { IsolationLevel } from "../../check/serializability/models.ts";
 import { levelWords, transactionLine } from "../../check/serializability/text.ts";
 import { type Html, html } from "../html.ts";
 import { documentOf } from "../page/document.ts";
-import { plural } from "../text.ts";
+import { plural } from "../../sdk/core/lists.ts";
 import { type HistoryFacts, violationStyle } from "../timeline/page.ts";
 import { cycleDrawing } from "./drawing.ts";
 

@@ -1,6 +1,5 @@
 /** The figure of where the mean latency goes, and the table of messages by type. */
 import type { TopLevelSpec } from "vega-lite";
-import { mean, sum } from "../../bench/result/interval.ts";
 import { type TimePart, timeParts } from "../../hosts/sim/explain/steps.ts";
 import { hover } from "../figures/hover.ts";
 import { nameRows } from "../figures/labels.ts";
@@ -8,13 +7,13 @@ import { type Medium, partOf } from "../figures/medium.ts";
 import { axisTitle, frame, pooled } from "../figures/theme.ts";
 import { valueAxis } from "../figures/value-axis.ts";
 import { pointsOf } from "../findings/points.ts";
-import { distinct } from "../list.ts";
 import { meanMeasure } from "../series/measures.ts";
 import type { Setting } from "../series/setting.ts";
 import { valueNamed } from "../series/spoken.ts";
 import { nameCell, numberCell, plainCell, plainColumn, type Table } from "../tables/table.ts";
 import { duration, number } from "../text.ts";
 import { partTitles } from "./words.ts";
+import { mean, sum, distinct } from "../../sdk/core/lists.ts";
 
 /** As in the diagrams, a request's own way is blue, and another command's is orange. */
 const colours: Readonly<Record<TimePart, string>> = {

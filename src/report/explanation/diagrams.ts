@@ -4,7 +4,7 @@ import type { ExplainedRequest } from "../../hosts/sim/explain/explanation.ts";
 import { advance } from "../figures/font.ts";
 import { ink, muted } from "../figures/theme.ts";
 import { type Html, html } from "../html.ts";
-import { distinct } from "../list.ts";
+import { distinct } from "../../sdk/core/lists.ts";
 import { namedSeries } from "../series/notes.ts";
 import type { Setting } from "../series/setting.ts";
 import { arrowBetween } from "../spacetime/messages.ts";

@@ -3,7 +3,8 @@ import type { RunResult } from "../../bench/result/result.ts";
 import type { ExplainedRequest, ExplainedStep } from "../../hosts/sim/explain/explanation.ts";
 import { notYetSent, type TimePart } from "../../hosts/sim/explain/steps.ts";
 import { settingsNamed } from "../series/spoken.ts";
-import { duration, plural } from "../text.ts";
+import { duration } from "../text.ts";
+import { plural } from "../../sdk/core/lists.ts";
 
 export const partTitles: Readonly<Record<TimePart, string>> = {
   leader: "to and from a leader",

@@ -8,7 +8,7 @@ import { electedText } from "../findings/elections.ts";
 import { type Entry, pointsOf } from "../findings/points.ts";
 import { hasStopped } from "../findings/rank.ts";
 import { formatOf, phrase } from "../findings/words.ts";
-import { distinct, median } from "../list.ts";
+import { median } from "../../bench/result/interval.ts";
 import { bytesMeasure, type Measure, messagesMeasure } from "../series/measures.ts";
 import { mirrorNote } from "../series/mirror.ts";
 import type { Setting } from "../series/setting.ts";
@@ -21,6 +21,7 @@ import { type Medium, partOf, smallestText } from "./medium.ts";
 import { joinedBars } from "./joined-bars.ts";
 import { axisTitle, alarm, frame, ink, pooled, seriesColour } from "./theme.ts";
 import { axisOver, rangeOf } from "./value-axis.ts";
+import { distinct } from "../../sdk/core/lists.ts";
 
 interface Panel {
   readonly heading: string;

@@ -6,7 +6,7 @@ import { maintenanceText } from "../../bench/result/maintenance.ts";
 import { isManagerIn } from "../../bench/result/partitions.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import { faultInWords, replicaText } from "../faults.ts";
-import { distinct } from "../list.ts";
+import { distinct } from "../../sdk/core/lists.ts";
 import { hasSites } from "../series/names.ts";
 import type { Series } from "../series/setting.ts";
 

@@ -3,7 +3,7 @@ import type { TopLevelSpec } from "vega-lite";
 import type { RunResult } from "../../bench/result/result.ts";
 import { hadFailure } from "../findings/metrics.ts";
 import { at, type Point, pointsOf } from "../findings/points.ts";
-import { median } from "../list.ts";
+import { median } from "../../bench/result/interval.ts";
 import { withRuns } from "../series/excerpt.ts";
 import type { Setting } from "../series/setting.ts";
 import type { Medium } from "./medium.ts";

@@ -1,5 +1,5 @@
 /** Draws groups of bars, with a bar and a whisker for each series. */
-import { distinct } from "../list.ts";
+import { distinct } from "../../sdk/core/lists.ts";
 import type { Series } from "../series/setting.ts";
 import { advance } from "./font.ts";
 import type { hover } from "./hover.ts";

@@ -3,7 +3,7 @@ import type { TopLevelSpec } from "vega-lite";
 import type { LatencySummary } from "../../cluster/measure/latency.ts";
 import { hadAccident } from "../../bench/result/accidents.ts";
 import type { RunResult, SiteResult } from "../../bench/result/result.ts";
-import { distinct, median } from "../list.ts";
+import { median } from "../../bench/result/interval.ts";
 import { panelFor, pointsOf, runsAt } from "../findings/points.ts";
 import { sitesDiffer } from "../series/measures.ts";
 import type { Setting } from "../series/setting.ts";
@@ -16,6 +16,7 @@ import { type Statistic, statisticOf, unansweredAt } from "../../bench/result/me
 import { spreadOver } from "../series/spread.ts";
 import { withGaps } from "../series/plotted.ts";
 import { axisOver, rangeOf, tailAxis } from "./value-axis.ts";
+import { distinct } from "../../sdk/core/lists.ts";
 
 export interface SitePanel {
   /** The name is "" for the only panel. */

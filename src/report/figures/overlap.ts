@@ -1,5 +1,5 @@
 /** Keeps one curve from hiding another. Curves that coincide take turns along one line, so each keeps its colour and its mark. */
-import { distinct } from "../list.ts";
+import { distinct } from "../../sdk/core/lists.ts";
 
 /** Says where a point is drawn. */
 export interface Place {

@@ -6,7 +6,7 @@ import { type Capacities, estimateOf } from "../findings/capacity.ts";
 import { nounOf, type PairedMeasure, knownRatioOf, relativesOf, verdictText } from "../findings/paired.ts";
 import { pointsOf } from "../findings/points.ts";
 import { capitalized, phrase } from "../findings/words.ts";
-import { distinct } from "../list.ts";
+import { distinct } from "../../sdk/core/lists.ts";
 import type { Setting } from "../series/setting.ts";
 import type { SweepAxis } from "../series/sweep.ts";
 import { titleOf, valuesIn, valueText } from "../series/sweep-points.ts";

@@ -2,7 +2,7 @@
 import type { TopLevelSpec } from "vega-lite";
 import { partitionCount } from "../../bench/result/partitions.ts";
 import type { RunResult } from "../../bench/result/result.ts";
-import { distinct, median } from "../list.ts";
+import { median } from "../../bench/result/interval.ts";
 import { panelFor, pointsOf } from "../findings/points.ts";
 import { throughputMeasure } from "../series/measures.ts";
 import { byNumbers, type Setting } from "../series/setting.ts";
@@ -14,6 +14,7 @@ import { withGaps } from "../series/plotted.ts";
 import type { Medium } from "./medium.ts";
 import { axisTitle, frame, pooled } from "./theme.ts";
 import { axisOver, rangeOf } from "./value-axis.ts";
+import { distinct } from "../../sdk/core/lists.ts";
 
 /** A sweep with more points than this has its partitions only in the table. */
 const maxPanels = 8;

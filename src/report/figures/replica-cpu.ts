@@ -3,7 +3,7 @@ import type { TopLevelSpec } from "vega-lite";
 import { loadKeys } from "../../bench/result/caveats.ts";
 import { nodeNameIn } from "../../bench/result/partitions.ts";
 import { byPanel, panelFor, pointsOf, runsAt, withoutAccidents } from "../findings/points.ts";
-import { distinct } from "../list.ts";
+import { distinct } from "../../sdk/core/lists.ts";
 import { withRuns } from "../series/excerpt.ts";
 import type { Setting } from "../series/setting.ts";
 import { spread } from "../series/spread.ts";

@@ -2,7 +2,7 @@
 import type { TopLevelSpec } from "vega-lite";
 import { loadKeys } from "../../bench/result/caveats.ts";
 import { figure, hover, spreadText, sweptPosition } from "./hover.ts";
-import { distinct } from "../list.ts";
+import { distinct } from "../../sdk/core/lists.ts";
 import { keysIn, thinned } from "../series/excerpt.ts";
 import { p99Measure, throughputMeasure } from "../series/measures.ts";
 import { mirrorNote } from "../series/mirror.ts";

@@ -5,7 +5,7 @@ import { pointsOf, runsAt } from "../findings/points.ts";
 import { exactly, leadIn, type Standing, standings } from "../findings/rank.ts";
 import { keyOfMap, winnersOf } from "../findings/winners.ts";
 import { phrase } from "../findings/words.ts";
-import { distinct } from "../list.ts";
+import { distinct } from "../../sdk/core/lists.ts";
 import { keysIn, thinned, withRuns } from "../series/excerpt.ts";
 import type { Measure } from "../series/measures.ts";
 import type { Setting } from "../series/setting.ts";

@@ -2,7 +2,7 @@
 import { loadKeys } from "../../bench/result/caveats.ts";
 import { isStall } from "../../bench/result/metric.ts";
 import type { Asked } from "../../bench/sweep/plan-file.ts";
-import { median } from "../list.ts";
+import { median } from "../../bench/result/interval.ts";
 import { assumptionsOf } from "../series/assumptions.ts";
 import { p50Measure, p99Measure, sitesDiffer, throughputMeasure, waitMeasure } from "../series/measures.ts";
 import { briefPhrases } from "../series/phrases.ts";

@@ -4,7 +4,7 @@ import { lockstepNote } from "../../bench/result/caveats.ts";
 import { type Limit, limitKinds, type RunResult } from "../../bench/result/result.ts";
 import { withoutRule } from "../../bench/result/warning-rules.ts";
 import { ruleNamed } from "../../bench/result/warnings.ts";
-import { distinct } from "../list.ts";
+import { distinct } from "../../sdk/core/lists.ts";
 import { sitesDiffer } from "../series/measures.ts";
 import { limitNames } from "../series/names.ts";
 import { namedSeries, unequalTerms } from "../series/notes.ts";

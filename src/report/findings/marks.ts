@@ -1,6 +1,6 @@
 /** The marks before the cells of a ranked table. Each has the same meaning in all tables. */
 import type { RunResult } from "../../bench/result/result.ts";
-import { distinct } from "../list.ts";
+import { distinct } from "../../sdk/core/lists.ts";
 import { tooClose } from "../series/names.ts";
 import { runsAt } from "./points.ts";
 import { type Standing, whyUndecided } from "./rank.ts";

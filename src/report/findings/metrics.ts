@@ -22,6 +22,7 @@ import {
   throughputMeasure,
 } from "../series/measures.ts";
 import { averaged } from "../series/names.ts";
+import { storedAveraged } from "../series/stored-names.ts";
 
 export interface Metric {
   readonly measure: Measure;
@@ -53,7 +54,7 @@ const onlyIf = (differ: boolean, measure: Measure): Measure => ({
 /** Where sites differ only their mean is ranked, and elsewhere only the pooled statistic. */
 function latency(noun: string, ofSites: Measure, pooled: Measure): Metric[] {
   return [
-    { ...lowest(onlyIf(true, ofSites), `${noun} (${averaged([])})`), storedNoun: `${noun} (mean of sites)` },
+    { ...lowest(onlyIf(true, ofSites), `${noun} (${averaged([])})`), storedNoun: `${noun} (${storedAveraged})` },
     lowest(onlyIf(false, pooled), noun),
   ];
 }

@@ -1,6 +1,6 @@
 /** Compares the two sides of a pair at each point of an axis. */
 import { leadOf } from "../../bench/result/lead.ts";
-import { distinct } from "../list.ts";
+import { distinct } from "../../sdk/core/lists.ts";
 import type { Point } from "./points.ts";
 import { doubtOf, reasonsAmong, type Standing } from "./rank.ts";
 

@@ -11,6 +11,7 @@ import { sourceName } from "../series/source.ts";
 import type { Finding } from "./finding.ts";
 import { affected, type Entry, type Point } from "./points.ts";
 import { doubtFor } from "./reasons.ts";
+import { storedTooClose } from "../series/stored-names.ts";
 
 export interface PairedMeasure extends Measure {
   readonly key: PairedMetric;
@@ -82,7 +83,7 @@ export function verdictText(measure: PairedMeasure, relative: Relative): string 
 
 /** Returns the verdict as CSV and the tables of a pipe have it. */
 export const storedVerdictText = (measure: PairedMeasure, relative: Relative): string =>
-  leadOver(measure, relative)?.reason === "noise" ? "no difference shown" : verdictText(measure, relative);
+  leadOver(measure, relative)?.reason === "noise" ? storedTooClose : verdictText(measure, relative);
 
 /** Returns, for example, "0.912 [0.884, 0.941]". */
 export function ratioText(of: Ratio | null): string {

@@ -1,7 +1,7 @@
 /** The points at which series are compared, and the words that name a set of them. */
 import { rankable } from "../../bench/result/accidents.ts";
 import type { RunResult } from "../../bench/result/result.ts";
-import { distinct } from "../list.ts";
+import { distinct } from "../../sdk/core/lists.ts";
 import { panelOf } from "../series/families.ts";
 import type { Setting } from "../series/setting.ts";
 import { settingsNamed, valuesNamed, valueWord } from "../series/spoken.ts";

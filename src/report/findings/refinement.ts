@@ -1,7 +1,7 @@
 /** Chooses the values at which `sweep --refine` measures next, by bisection around each crossing. */
 import type { ResultFile, Varied } from "../../bench/result/result.ts";
 import { scaleOf } from "../figures/value-axis.ts";
-import { distinct } from "../list.ts";
+import { distinct } from "../../sdk/core/lists.ts";
 import { alongAxis, sweptSettings } from "../series/families.ts";
 import { stylesOf } from "../series/style.ts";
 import { refinedAxis } from "../series/sweep.ts";

@@ -1,6 +1,6 @@
 /** Puts a standing or the order of a pair into words, and decides nothing. */
 import { isStall } from "../../bench/result/metric.ts";
-import { distinct } from "../list.ts";
+import { distinct } from "../../sdk/core/lists.ts";
 import { valuesNamed } from "../series/spoken.ts";
 import type { Finding } from "./finding.ts";
 import type { Metric } from "./metrics.ts";

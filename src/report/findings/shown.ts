@@ -2,7 +2,7 @@
 import type { RunResult } from "../../bench/result/result.ts";
 import { stalenessOf } from "../../bench/result/skipped-checks.ts";
 import type { CheckName } from "../../check/violation.ts";
-import { distinct } from "../list.ts";
+import { distinct } from "../../sdk/core/lists.ts";
 import { number } from "../text.ts";
 import { exceptStaleness, skipOf } from "../verdict.ts";
 import { capitalized, list } from "./words.ts";

@@ -2,7 +2,7 @@
 import { withoutFlags } from "../../bench/plan/arguments.ts";
 import { wordsIn } from "../../bench/sweep/folder.ts";
 import { quoted } from "../../sdk/text/shell.ts";
-import { distinct } from "../list.ts";
+import { distinct } from "../../sdk/core/lists.ts";
 import type { Source } from "../series/source.ts";
 
 /** These change only what a command prints and draws. */

@@ -5,7 +5,6 @@ import { isUrgent, type Notice, notices } from "../findings/verdict.ts";
 import { list } from "../findings/words.ts";
 import { metaOf } from "../figures/figures.ts";
 import { Html, html } from "../html.ts";
-import { distinct } from "../list.ts";
 import { kneeTable, nodeTable, openLoopTable } from "../tables/load.ts";
 import { fold, tableWithTitle, withFiles } from "./parts.ts";
 import { answerOf, type Drawings, foldsOf, withoutAnswer } from "./section.ts";
@@ -19,8 +18,9 @@ import { type CaveatedTable, type Table, withCaveats } from "../tables/table.ts"
 import { kindTable, leaderTable, partitionTable, transactionTable } from "../tables/parts.ts";
 import { catchUpSteps, changeSteps, faultSteps, maintenanceSteps, moveSteps, stepTable } from "../tables/steps.ts";
 import { conditionTable, faultTable, runTable, verdictTable } from "../tables/tables.ts";
-import { number, plural } from "../text.ts";
+import { number } from "../text.ts";
 import { checksThat, failedTitle } from "../verdict.ts";
+import { plural, distinct } from "../../sdk/core/lists.ts";
 
 const script = readFileSync(new URL("script.js", import.meta.url), "utf8");
 

@@ -9,7 +9,7 @@ import { Html, html } from "../html.ts";
 import { comparisonOf } from "../prediction/comparison.ts";
 import { type AnswerTable, gridOf } from "../tables/answer.ts";
 import { htmlOf } from "../tables/table.ts";
-import { plural } from "../text.ts";
+import { plural } from "../../sdk/core/lists.ts";
 import { type Drawing, figureOf, fold, tableWithTitle } from "./parts.ts";
 import { scenarioLines } from "../findings/scenarios.ts";
 import type { Section } from "./sections.ts";

@@ -1,7 +1,7 @@
 /** Writes the captions of a paper. They are short, and comments in their files have everything else. */
 import type { RunResult } from "../../bench/result/result.ts";
 import { capitalized } from "../findings/words.ts";
-import { distinct } from "../list.ts";
+import { distinct } from "../../sdk/core/lists.ts";
 import { assumptionsOf } from "../series/assumptions.ts";
 import { namedSeries, warningNotes } from "../series/notes.ts";
 import { mainPhrases } from "../series/phrases.ts";

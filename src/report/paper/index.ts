@@ -19,7 +19,7 @@ import { paperFilesIn, sampleOf } from "./sample.ts";
 import { latexOf } from "./tabular.ts";
 import { forFigures } from "../../bench/inputs.ts";
 import { caveatsIn } from "../../bench/result/caveats.ts";
-import { distinct } from "../list.ts";
+import { distinct } from "../../sdk/core/lists.ts";
 
 /**
  * Writes the folder `paper/` of a report, and returns its files relative to the report's folder. The first

@@ -1,6 +1,6 @@
 /** Sets the runs on a running cluster beside their prediction. The terminal and the page only format this. */
 import { someOf } from "../../bench/plan/distances/measured.ts";
-import { mean } from "../../bench/result/interval.ts";
+import { mean, distinct } from "../../sdk/core/lists.ts";
 import { latencyOf } from "../../bench/result/metric.ts";
 import { wholePercent } from "../../bench/result/percent.ts";
 import { roundTripsIn } from "../../bench/result/prediction.ts";
@@ -8,7 +8,7 @@ import type { RunResult } from "../../bench/result/result.ts";
 import { warned } from "../../bench/result/warning-rules.ts";
 import { list } from "../findings/words.ts";
 import { averaged } from "../series/names.ts";
-import { distinct, median } from "../list.ts";
+import { median } from "../../bench/result/interval.ts";
 import { figure } from "../terminal/table.ts";
 
 export interface Comparison {

@@ -1,13 +1,13 @@
 /** Formats a cluster's measured and predicted latencies for the terminal. */
 import type { RunResult } from "../../bench/result/result.ts";
 import { table } from "../terminal/table.ts";
-import { prose } from "../terminal/terminal.ts";
+import { prose, isPipe } from "../terminal/terminal.ts";
 import { comparisonOf } from "./comparison.ts";
+import { storedAveraged } from "../series/stored-names.ts";
 
 /** Returns paragraphs. Commands are not wrapped, so that they can be copied. */
 export function predictionText(runs: readonly RunResult[]): string[] {
-  // Scripts read the table of a pipe, so its last row keeps its released name.
-  const comparison = comparisonOf(runs, process.stdout.isTTY ? undefined : "mean of sites");
+  const comparison = comparisonOf(runs, isPipe() ? storedAveraged : undefined);
   if (comparison === null) return [];
   const {
     cells: [headings, ...rows],

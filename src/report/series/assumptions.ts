@@ -4,7 +4,7 @@ import { unequalDetection } from "../../bench/result/failure-detection.ts";
 import { hasLeader } from "../../bench/result/leaders.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import { capitalized, list } from "../findings/words.ts";
-import { distinct } from "../list.ts";
+import { distinct } from "../../sdk/core/lists.ts";
 import { number } from "../text.ts";
 import { type UnlikeOption, unlikeOptionsIn } from "./unlike-options.ts";
 

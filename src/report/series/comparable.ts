@@ -1,7 +1,7 @@
 /** Decides which runs a report may compare, by their conditions. */
 import { type Conditions, conditions } from "../../bench/result/conditions.ts";
 import { readByIn, type RunResult } from "../../bench/result/result.ts";
-import { distinct } from "../list.ts";
+import { distinct } from "../../sdk/core/lists.ts";
 
 /** A protocol that lacks the chosen kind of read keeps its own, and an external system decides all of these itself. */
 const ownChoices = ["read-by", "durability", "leader"];

@@ -1,6 +1,6 @@
 /** Selects a part of a setting for one figure, so that no figure grows with the sweep. */
 import type { RunResult } from "../../bench/result/result.ts";
-import { distinct } from "../list.ts";
+import { distinct } from "../../sdk/core/lists.ts";
 import { varying } from "./comparable.ts";
 import type { Series, Setting } from "./setting.ts";
 import { valueNamed } from "./spoken.ts";

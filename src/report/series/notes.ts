@@ -20,7 +20,7 @@ import { statedReadsOf } from "./phrases.ts";
 import { namer, type Setting } from "./setting.ts";
 import { toleranceKey } from "./tolerance.ts";
 import { withUnits } from "./units.ts";
-import { bareName } from "./unlike-options.ts";
+import { withoutOwner } from "../../sdk/core/setting.ts";
 
 /** A figure may show only some runs of its series, and `Setting.runs` then has only those. */
 export function namedSeries({ series, runs: shown }: Setting): NamedRuns[] {
@@ -60,7 +60,7 @@ export function changedOptions(
     const { nonDefault = {}, automaticOptions = [], conflictRate } = run;
     const stated = { conflict: conflictRate?.nominal, reads: statedReadsOf(run) };
     const known = Object.entries(stated).flatMap(([key, value]) => (nonDefault[key] === value ? key : []));
-    known.push(...Object.keys(nonDefault).filter((key) => said.includes(bareName(key))));
+    known.push(...Object.keys(nonDefault).filter((key) => said.includes(withoutOwner(key))));
     return { ...run, nonDefault: without(nonDefault, [...known, ...(withAutomatic ? [] : automaticOptions)]) };
   };
   return optionsNote(withUnits(series.map(({ name, runs }) => ({ name, runs: runs.map(trimmed) }))));

@@ -6,7 +6,7 @@ import { withRuns } from "./excerpt.ts";
 import { namedSeries } from "./notes.ts";
 import { isUnanswered, type Measure } from "./measures.ts";
 import { settingsNamed } from "./spoken.ts";
-import { distinct } from "../list.ts";
+import { distinct } from "../../sdk/core/lists.ts";
 import { without } from "./families.ts";
 import type { Setting } from "./setting.ts";
 import { repeatsOf } from "./source.ts";

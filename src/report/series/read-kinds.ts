@@ -1,11 +1,12 @@
 /** Finds the runs of a sweep that compare kinds of read. */
 import { readKinds } from "../../sdk/core/read-kind.ts";
 import { readByIn, type RunResult } from "../../bench/result/result.ts";
-import { distinct, median } from "../list.ts";
+import { median } from "../../bench/result/interval.ts";
 import { panelOf } from "./families.ts";
 import { styleOf } from "./style.ts";
 import type { Setting } from "./setting.ts";
 import { panelName } from "./sweep-points.ts";
+import { distinct } from "../../sdk/core/lists.ts";
 
 /**
  * Returns runs of a sweep that differ only in protocol and kind of read. It prefers those with the fewest writes, because

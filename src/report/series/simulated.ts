@@ -1,6 +1,6 @@
 /** The notes that mark results as simulated, and name their CPU costs. */
 import type { CostsUsed, RunResult } from "../../bench/result/result.ts";
-import { distinct } from "../list.ts";
+import { distinct } from "../../sdk/core/lists.ts";
 
 /** Older results do not mark borrowed costs, so a run that does stands for its file. */
 function costsIn(runs: readonly RunResult[]): CostsUsed[] {

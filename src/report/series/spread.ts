@@ -1,5 +1,5 @@
 /** Summarizes repeated measurements by their median and a confidence interval. */
-import { median } from "../list.ts";
+import { median } from "../../bench/result/interval.ts";
 
 /** A median with its lower and upper bound. */
 export interface Spread {

@@ -1,6 +1,6 @@
 /** Assigns each protocol its colour, mark and dash pattern. */
 import { readFileSync } from "node:fs";
-import { distinct } from "../list.ts";
+import { distinct } from "../../sdk/core/lists.ts";
 
 /** The style of a series, which is the same in every figure and on every page. */
 export interface SeriesStyle {

@@ -4,7 +4,7 @@
  */
 import { readByIn, type RunResult } from "../../bench/result/result.ts";
 import { list } from "../findings/words.ts";
-import { distinct } from "../list.ts";
+import { distinct } from "../../sdk/core/lists.ts";
 import { durabilityNames, readNames } from "./names.ts";
 
 type Runs = readonly RunResult[];

@@ -3,12 +3,13 @@ import type { RunResult } from "../../bench/result/result.ts";
 import { millisecond } from "../../sdk/core/ids.ts";
 import { parseDuration } from "../../sdk/core/option.ts";
 import type { Setting } from "./setting.ts";
+import { evenTopology } from "../../bench/plan/catalog.ts";
 
 type Value = string | number;
 
 /** Splits a value into its time, and the texts that an even topology has around it. */
 function partsOf(value: Value): [before: string, time: string, after: string] {
-  const [, before = "", time = String(value), after = ""] = /^(even[-_ ]?)([^@]+)(.*)$/i.exec(String(value)) ?? [];
+  const [, before = "", time = String(value), after = ""] = evenTopology.exec(String(value)) ?? [];
   return [before, time, after];
 }
 

@@ -1,7 +1,7 @@
 /** Shows how many failures each series tolerates, where that makes a comparison unequal. */
 import { type NamedRuns, scopeOf } from "../../bench/result/caveats.ts";
 import type { RunResult } from "../../bench/result/result.ts";
-import { distinct } from "../list.ts";
+import { distinct } from "../../sdk/core/lists.ts";
 import { isLabelled } from "./selection.ts";
 
 type Tolerant = Pick<RunResult, "protocol" | "replicas" | "toleratedFailures">;

@@ -3,7 +3,7 @@ import { timeUnits, type TimeUnit } from "../../bench/plan/harness-options.ts";
 import type { NamedRuns } from "../../bench/result/caveats.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import type { OptionValue } from "../../sdk/core/option.ts";
-import { distinct } from "../list.ts";
+import { distinct } from "../../sdk/core/lists.ts";
 
 /** These names always reach the harness. Any later one may be a plug-in's option, whose unit is unknown. */
 const reserved = ["requestTimeout", "jitter", "diskSync"];

@@ -1,7 +1,8 @@
 /** Points out options of the same name that have different values in different protocols. */
 import type { RunResult } from "../../bench/result/result.ts";
 import { detectionTimesOf } from "../../bench/result/failure-detection.ts";
-import { distinct } from "../list.ts";
+import { distinct } from "../../sdk/core/lists.ts";
+import { withoutOwner } from "../../sdk/core/setting.ts";
 
 export interface UnlikeOption {
   readonly name: string;
@@ -53,8 +54,5 @@ export function unlikeOptionsIn(runs: readonly RunResult[], withEvened = false):
     });
 }
 
-/** A name in `nonDefault` may have its owner as a prefix. */
-export const bareName = (key: string): string => key.split(".").at(-1)!;
-
 const hasChanged = ({ nonDefault = {} }: RunResult, name: string): boolean =>
-  Object.keys(nonDefault).map(bareName).includes(name);
+  Object.keys(nonDefault).map(withoutOwner).includes(name);

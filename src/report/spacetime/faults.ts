@@ -1,7 +1,8 @@
 /** Finds the duration of each fault in a trace, and the replicas that it affects. */
 import type { Micros, ReplicaId } from "../../sdk/core/ids.ts";
 import { bandsOf as faultBands } from "../../cluster/faults/bands.ts";
-import { groupOfScope, isTreachery, traitorSteps, type Fault } from "../../cluster/faults/scenario.ts";
+import { isOf } from "../../cluster/faults/kinds.ts";
+import { groupOfScope, type Fault } from "../../cluster/faults/scenario.ts";
 import type { Lane, Place, TracedRun } from "../../hosts/sim/trace.ts";
 import { faultText } from "../faults.ts";
 
@@ -18,8 +19,6 @@ export interface Band {
   readonly replicas: readonly Lane[];
 }
 
-const crashes: ReadonlySet<Fault["type"]> = new Set(["crash", "crashBeforeSync", "crashNewLeader", "damage"]);
-
 /**
  * Returns the bands in order. A crash or a traitor's step counts as instantaneous here, because the replica's own line
  * shows that it is down, or a traitor.
@@ -33,15 +32,14 @@ export const bandsOf = ({ events, replicas, places }: TracedRun): Band[] => {
     kind: fault.type,
     event: faults[event]!.index,
     from,
-    until: crashes.has(fault.type) || isTreachery(fault) ? from : until,
+    until: isOf(fault.type, "crash", "traitor") ? from : until,
     replicas: places === undefined ? affectedBy(fault, replicas) : lanesOf(fault, places),
   }));
 };
 
 /** Returns the index of the event from which on the replica is a traitor, or undefined if it never is. */
 export const betrayalOf = (run: TracedRun, lane: Lane): number | undefined =>
-  bandsOf(run).find(({ kind, replicas }) => traitorSteps.some((step) => step === kind) && replicas.includes(lane))
-    ?.event;
+  bandsOf(run).find(({ kind, replicas }) => isOf(kind, "traitor") && replicas.includes(lane))?.event;
 
 /** A fault names replicas of one group, and hits all replicas on their nodes. */
 const lanesOf = (fault: Fault, places: readonly Place[]): Lane[] => {

@@ -3,7 +3,7 @@ import { accidentsText } from "../../bench/result/accidents.ts";
 import { sparedKinds } from "../../bench/result/spared.ts";
 import { clientLimitOf } from "../../bench/saturation/rule.ts";
 import { remedy } from "../findings/reasons.ts";
-import { distinct } from "../list.ts";
+import { distinct } from "../../sdk/core/lists.ts";
 import { namer } from "../series/setting.ts";
 import { allRuns, type Source, sourceName } from "../series/source.ts";
 import { duration, measured } from "../text.ts";

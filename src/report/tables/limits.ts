@@ -2,7 +2,7 @@
 import { accidentsText, rankable } from "../../bench/result/accidents.ts";
 import { rulesOf } from "../../bench/result/caveats.ts";
 import type { RunResult } from "../../bench/result/result.ts";
-import { distinct } from "../list.ts";
+import { distinct } from "../../sdk/core/lists.ts";
 import { limitNames } from "../series/names.ts";
 import { differInTolerance, toleranceOf } from "../series/tolerance.ts";
 import { type Cell, noCell, plainCell, plainColumn, type Table } from "./table.ts";

@@ -11,7 +11,7 @@ import {
   verdictText,
 } from "../findings/paired.ts";
 import { bounded, formatOf } from "../findings/words.ts";
-import { distinct } from "../list.ts";
+import { distinct } from "../../sdk/core/lists.ts";
 import { panelOf } from "../series/families.ts";
 import {
   abortsMeasure,

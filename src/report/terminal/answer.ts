@@ -5,7 +5,7 @@ import { traitorNotes } from "../../bench/result/traitors.ts";
 import { type Alert, isDoubt } from "../findings/alerts.ts";
 import { type Answer, answerTo, type Part, sentencesIn } from "../findings/answer.ts";
 import { missedThresholds, withoutFaults } from "../findings/verdict.ts";
-import { distinct } from "../list.ts";
+import { distinct } from "../../sdk/core/lists.ts";
 import { statedOptions } from "../series/assumptions.ts";
 import { alongAxis, plainSettings, sweptSettings } from "../series/families.ts";
 import { changedOptions, namedByProtocol } from "../series/notes.ts";

@@ -3,7 +3,7 @@ import { accidentsText, hadAccident, rankable } from "../../bench/result/acciden
 import { latencyOf } from "../../bench/result/metric.ts";
 import { alignedPercent } from "../../bench/result/percent.ts";
 import { fastShare, type RunResult } from "../../bench/result/result.ts";
-import { distinct } from "../list.ts";
+import { distinct } from "../../sdk/core/lists.ts";
 import { type Measure, sitesDiffer } from "../series/measures.ts";
 import { limitNames, placeIn } from "../series/names.ts";
 import { medianCell, type ValueOf } from "./medians.ts";

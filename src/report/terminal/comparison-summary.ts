@@ -2,13 +2,12 @@
 import { electedText } from "../findings/elections.ts";
 import { doubtFor, doubtText } from "../findings/reasons.ts";
 import { list, phrase } from "../findings/words.ts";
-import { distinct } from "../list.ts";
 import { noBatching } from "../series/assumptions.ts";
 import { without } from "../series/families.ts";
 import { headerPhrases } from "../series/phrases.ts";
 import { virtualTime } from "../series/simulated.ts";
 import { settingsNamed } from "../series/spoken.ts";
-import { lines, plural } from "../text.ts";
+import { lines } from "../text.ts";
 import { failedTitle } from "../verdict.ts";
 import {
   caveatsOf,
@@ -33,6 +32,7 @@ import { limitText, pooled } from "./columns.ts";
 import { figure, table } from "./table.ts";
 import { failure, prose, terminalWidth } from "./terminal.ts";
 import { unitOf, withUnits } from "../series/units.ts";
+import { plural, distinct } from "../../sdk/core/lists.ts";
 
 type Sides = readonly [NamedRuns, NamedRuns];
 

@@ -4,7 +4,7 @@
 import { roundTripsIn } from "../../bench/result/prediction.ts";
 import { scenarioLines } from "../findings/scenarios.ts";
 import { list } from "../findings/words.ts";
-import { distinct } from "../list.ts";
+import { distinct } from "../../sdk/core/lists.ts";
 import { statedOptions } from "../series/assumptions.ts";
 import { changedOptions, namedByProtocol } from "../series/notes.ts";
 import { pairingNote } from "../series/pairing.ts";

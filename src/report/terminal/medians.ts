@@ -3,7 +3,7 @@ import { bestNote, marks } from "../findings/marks.ts";
 import { bestFirst, contenders } from "../findings/rank.ts";
 import { doubtFor } from "../findings/reasons.ts";
 import { bounded, range } from "../findings/words.ts";
-import { distinct } from "../list.ts";
+import { distinct } from "../../sdk/core/lists.ts";
 import { p50Measure, siteP50Measure, sitesDiffer, throughputMeasure } from "../series/measures.ts";
 import { averaged } from "../series/names.ts";
 import { rankable, shownRepeats } from "../../bench/result/accidents.ts";

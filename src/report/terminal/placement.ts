@@ -1,5 +1,5 @@
 /** Formats the lines of a header that say where replicas and clients are. */
-import { distinct } from "../list.ts";
+import { distinct } from "../../sdk/core/lists.ts";
 
 export interface Placement {
   readonly replicas: readonly string[];

@@ -19,7 +19,7 @@ import { contenders, doubtOf } from "../findings/rank.ts";
 import { type Doubt, doubtFor, doubtText } from "../findings/reasons.ts";
 import { latencies, type Metric, throughput } from "../findings/metrics.ts";
 import { list } from "../findings/words.ts";
-import { distinct } from "../list.ts";
+import { distinct } from "../../sdk/core/lists.ts";
 import { table } from "./table.ts";
 import { type Form, prose } from "./terminal.ts";
 

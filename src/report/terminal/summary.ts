@@ -47,7 +47,7 @@ import { parseThreshold } from "../../bench/result/threshold.ts";
 import { ratios, whyUnranked } from "./ratios.ts";
 import { readPathTable } from "./read-paths.ts";
 import { figure, table, whole } from "./table.ts";
-import { failure, type Form, prose, terminalWidth } from "./terminal.ts";
+import { failure, type Form, prose, isPipe } from "./terminal.ts";
 import { protocolNamer } from "../series/tolerance.ts";
 
 /** The answer of a run, and the reasons that it gives for naming no winner. */
@@ -148,7 +148,7 @@ const overview = (runs: Runs): string => {
   const sized = runs.some(({ paths }) => typeof paths?.requestsP50 === "number");
   const timed = runs.some(({ cpuMicrosPerOperation: cpu }) => cpu);
   // Scripts parse the tables of a pipe, where no release had a star before these numbers.
-  const relative = relativeSpeeds(byProtocol(runs), terminalWidth() < Infinity);
+  const relative = relativeSpeeds(byProtocol(runs), !isPipe());
   const shown = medianTable("protocol", runs, [
     accidentColumn(runs),
     throughputColumn("ops/s", spreadCell),

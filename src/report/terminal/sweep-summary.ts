@@ -4,7 +4,7 @@ import { explanations } from "../explanation/terminal.ts";
 import { predictionText } from "../prediction/terminal.ts";
 import { operationMeasures, outageMeasureOf } from "../series/measures.ts";
 import { comparedKeys, sweepCells } from "../series/sweep.ts";
-import { checksThat, storedCheckTitle, isConclusive } from "../verdict.ts";
+import { checksThat, isConclusive } from "../verdict.ts";
 import { answerScreen, answersOf } from "./answer.ts";
 import { briefViolations } from "./brief-verdict.ts";
 import { otherWarnings, warnedIn, withAdvice } from "./brief-warnings.ts";
@@ -30,6 +30,7 @@ import { figure, whole } from "./table.ts";
 import { type Form, prose } from "./terminal.ts";
 import { protocolNamer } from "../series/tolerance.ts";
 import { typedText, unitOf } from "../series/units.ts";
+import { storedCheckTitle } from "../series/stored-names.ts";
 
 const transactionColumns = [
   ["commits/s", "commitsPerSec", figure],

@@ -3,13 +3,16 @@ import { styleText } from "node:util";
 import { lines } from "../text.ts";
 
 /** Returns the terminal's width, or Infinity if stdout is not a terminal. */
-export const terminalWidth = (): number => (process.stdout.isTTY ? process.stdout.columns || 80 : Infinity);
+export const terminalWidth = (): number => (isPipe() ? Infinity : process.stdout.columns || 80);
+
+/** Scripts read the tables of a pipe, so those keep their released words, even with `--verbose`. */
+export const isPipe = (): boolean => !process.stdout.isTTY;
 
 /** `verbose` is the full form, with the warnings that an interval already shows. */
 export type Form = "brief" | "full" | "verbose";
 
 /** Files and pipes always get the full tables, because scripts read them. */
-export const formOf = (verbose: boolean): Form => (verbose ? "verbose" : process.stdout.isTTY ? "brief" : "full");
+export const formOf = (verbose: boolean): Form => (verbose ? "verbose" : isPipe() ? "full" : "brief");
 
 /** Wraps text between words, but not between a number and its unit. A word that is too long stays whole. */
 export const folded = (text: string, width: number): string[] =>

@@ -157,19 +157,6 @@ export const parseDuration = (text: string): Micros | undefined => {
   return Math.round(sum);
 };
 
-/** Parses the arguments of `--set name=text`. Throws a `UsageError` if one is malformed or repeats a name. */
-export const parseSettings = (set: readonly string[]): Map<string, string> => {
-  const settings = new Map<string, string>();
-  for (const setting of set) {
-    const [, name, text] = /^([^=]+)=(.*)$/.exec(setting)?.map((part) => part.trim()) ?? [];
-    if (name === undefined || text === undefined)
-      throw new UsageError(`--set ${setting}: write it as --set NAME=VALUE`);
-    if (settings.has(name)) throw new UsageError(`--set ${setting}: ${name} is given twice`).about(name);
-    settings.set(name, text);
-  }
-  return settings;
-};
-
 /** Returns the end of the refusal of `text`. It suggests a percentage or a binary unit if the option accepts that. */
 export const allowedInsteadOf = (text: string, option: Option): string => {
   const binary = text.replace(/(?<=\d) ?([kmg])[ib]?$/i, (_, prefix: string) => `${prefix.toUpperCase()}iB`);

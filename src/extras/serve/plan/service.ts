@@ -8,7 +8,7 @@ import { stringify } from "yaml";
 import { capabilitiesOf } from "../../../sdk/core/capabilities.ts";
 import { UsageError } from "../../../sdk/core/errors.ts";
 import { maxReplicas, millisecond } from "../../../sdk/core/ids.ts";
-import { formerValuesOf, parseOptions, parseSettings, type OptionValue } from "../../../sdk/core/option.ts";
+import { formerValuesOf, parseOptions, type OptionValue } from "../../../sdk/core/option.ts";
 import type { Protocol } from "../../../sdk/core/protocol.ts";
 import type { ReadKind } from "../../../sdk/core/read-kind.ts";
 import { parseList, parseWhole } from "../../../sdk/core/spelling.ts";
@@ -38,6 +38,7 @@ import { protocolOf } from "../../../bench/plan/protocols.ts";
 import { readByOf } from "../../../bench/plan/read-by.ts";
 import { evenSplits } from "../../../bench/plan/splits.ts";
 import { causeOf } from "../../../sdk/text/path-faults.ts";
+import { parseSettings } from "../../../sdk/core/setting.ts";
 
 export interface ServeFlags extends ListenFlags, EtcdFlags, PartitionFlags, DiscoveryFlags {
   readonly protocol?: string | undefined;

@@ -8,9 +8,10 @@ import { costOf, cryptoCostOf, type CryptoCosts } from "../../../hosts/sim/costs
 import { costsOf, type CostFile } from "../../../bench/plan/cost-file.ts";
 import { planOf } from "../../../bench/plan/plan.ts";
 import type { Plan } from "../../../bench/plan/planned.ts";
-import type { RunFlags } from "../../../bench/plan/flags.ts";
+import { isSetIn, type RunFlags } from "../../../bench/plan/flags.ts";
 import type { RunResult } from "../../../bench/result/result.ts";
 import { fitCosts, significant, type Fit, type Fitted, type Sample } from "./fit.ts";
+import { settingName } from "../../../sdk/core/setting.ts";
 
 /** One load of the calibration. */
 export interface CalibrationPoint {
@@ -70,12 +71,8 @@ export const planCalibration = async (
     );
   const hasOwnCores = replicaCpu !== undefined;
   const isOpen = (setting: string): boolean => {
-    const [name] = setting.split("=") as [string];
-    return (
-      (name in workload.options || name in harness) &&
-      !flags.set.some((given) => given.startsWith(`${name}=`)) &&
-      !(name === "conflict" && flags.conflict !== undefined)
-    );
+    const name = settingName(setting);
+    return (name in workload.options || name in harness) && !isSetIn(flags, name);
   };
   const optional = (hasOwnCores ? ownCoreVariants : variants).filter((set) => set.every(isOpen));
   const loads = clients.slice(-2);

@@ -1,6 +1,6 @@
 /** Runs the points of a calibration, live and simulated. */
 import { hadAccident } from "../../../bench/result/accidents.ts";
-import { mean } from "../../../bench/result/interval.ts";
+import { mean } from "../../../sdk/core/lists.ts";
 import type { RunResult } from "../../../bench/result/result.ts";
 import { jobsOf, runExperiment } from "../../../bench/run/experiment.ts";
 import { RunFailure, type ExperimentHooks, type Job, type JobProgress } from "../../../bench/run/job.ts";

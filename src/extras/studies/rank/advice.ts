@@ -4,7 +4,7 @@ import type { ThresholdVerdict } from "../../../bench/result/result.ts";
 import { missingSites } from "../../../report/findings/verdict.ts";
 import { amount, list } from "../../../report/findings/words.ts";
 import { figure } from "../../../report/terminal/table.ts";
-import { plural } from "../../../report/text.ts";
+import { plural } from "../../../sdk/core/lists.ts";
 import { differClearly, type Group } from "./groups.ts";
 import { readsLocally, type Recommendation, type TradeOff } from "./recommend.ts";
 import { type Statistic, toleratesRegionLoss, type WorstLoss } from "./row.ts";

@@ -4,7 +4,7 @@ import { hasSamplingBounds, metricNamed } from "../../../bench/result/metric.ts"
 import { oneRegionMs } from "../../../cluster/network/round-trips.ts";
 import { protocolSets } from "../../../hosts/plugins/protocol-sets.ts";
 import { list } from "../../../report/findings/words.ts";
-import { distinct } from "../../../report/list.ts";
+import { distinct } from "../../../sdk/core/lists.ts";
 import { figure } from "../../../report/terminal/table.ts";
 import { quoted } from "../../../sdk/text/shell.ts";
 import { inList } from "./advice.ts";

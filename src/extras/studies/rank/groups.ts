@@ -2,7 +2,7 @@
 import { constants } from "./constants.ts";
 import { areLevel } from "./preference.ts";
 import { hasNoReply, scoreOf, type RankedRow, type Row, type Statistic } from "./row.ts";
-import { distinct } from "../../../report/list.ts";
+import { distinct } from "../../../sdk/core/lists.ts";
 
 /** Latencies in ms, from the simulation if there is one and otherwise from the closed form. */
 export interface Figures {

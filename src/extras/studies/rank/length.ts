@@ -4,6 +4,7 @@ import type { Plan } from "../../../bench/plan/planned.ts";
 import { metricNamed } from "../../../bench/result/metric.ts";
 import { constants } from "./constants.ts";
 import type { Latency } from "./row.ts";
+import { isSetIn } from "../../../bench/plan/flags.ts";
 
 const { samples, rounds, largestRatio, shortestMs, shortestInFailoverMs } = constants;
 
@@ -22,7 +23,7 @@ export function withLengthFor(plan: Plan, { bySite, write }: Latency, share: num
   const means = Object.values(bySite).map((ms) => Math.max(shortestMs, ms));
   const slowest = Math.max(...means);
   const fastest = Math.min(...means, plan.scenario ? fastestAfterLoss(plan) : Infinity);
-  const hasOwnPause = plan.typed.set.some((setting) => /^\s*(?:\w+\.)?think\s*=/.test(setting));
+  const hasOwnPause = isSetIn(plan.typed, "think");
   const cycle = Math.max(slowest / largestRatio, (write ?? 0) / 100, plan.scenario ? shortestInFailoverMs : 0);
   // A pause would decide a bound on throughput or on a count.
   const needsLoad = plan.thresholds.some(({ metric }) => metricNamed(metric).unit !== "ms");

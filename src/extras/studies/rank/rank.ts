@@ -3,7 +3,7 @@ import { UsageError } from "../../../sdk/core/errors.ts";
 import type { Plan } from "../../../bench/plan/planned.ts";
 import type { SiteChoice } from "../../../bench/plan/site-choice.ts";
 import type { RunResult } from "../../../bench/result/result.ts";
-import { distinct } from "../../../report/list.ts";
+import { distinct } from "../../../sdk/core/lists.ts";
 import { type Candidate, candidatesOf } from "./candidates.ts";
 import { constants } from "./constants.ts";
 import { Findings } from "./findings.ts";

@@ -2,7 +2,7 @@
 import { regionDown } from "../../../bench/plan/regions.ts";
 import type { RunResult } from "../../../bench/result/result.ts";
 import { checkThresholds } from "../../../bench/result/threshold.ts";
-import { distinct } from "../../../report/list.ts";
+import { distinct } from "../../../sdk/core/lists.ts";
 import { type Candidate, withEachLeader } from "./candidates.ts";
 import { measuredIn, upperBoundIn } from "./latency.ts";
 import { areLevel, type Verdict, worstVerdict } from "./preference.ts";

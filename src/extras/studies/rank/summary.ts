@@ -5,13 +5,12 @@ import { bestOf, recommend } from "./recommend.ts";
 import { caveatsOn, unboundedIn } from "./caveats.ts";
 import { hasNoReply } from "./row.ts";
 import { list } from "../../../report/findings/words.ts";
-import { distinct } from "../../../report/list.ts";
 import { nonDefaultOf } from "../../../bench/run/terms.ts";
 import { distancesOf } from "../../../bench/run/result-of.ts";
 import { ageText } from "../../../bench/result/topology-age.ts";
 import type { Plan } from "../../../bench/plan/planned.ts";
 import { virtualTime } from "../../../report/series/simulated.ts";
-import { plural } from "../../../report/text.ts";
+import { plural, distinct } from "../../../sdk/core/lists.ts";
 import { averaged } from "../../../report/series/names.ts";
 import { limitCell, limitText, limitTitle } from "../../../report/terminal/columns.ts";
 import { placementLines } from "../../../report/terminal/placement.ts";
@@ -19,7 +18,7 @@ import { adviceOn, inList, regionsIn } from "./advice.ts";
 import { differClearly, disagrees, groupsOf, targetCell, type Group } from "./groups.ts";
 import { violations, warnings } from "../../../report/terminal/summary.ts";
 import { figure, table, whole } from "../../../report/terminal/table.ts";
-import { type Form, prose, terminalWidth } from "../../../report/terminal/terminal.ts";
+import { type Form, prose, terminalWidth, isPipe } from "../../../report/terminal/terminal.ts";
 import type { SubjectUse } from "../../../bench/plan/subject.ts";
 import { typedText, unitOf } from "../../../report/series/units.ts";
 
@@ -216,9 +215,8 @@ const tableOf = (
   const mean = (group: Group): string => (hasNoReply(group.row) ? "no reply" : marked("mean")(group));
   const leader = ({ leaders, row }: Group): string =>
     leaders.length === 0 ? "none" : leaders.length === row.placement.length ? "any" : listed(leaders);
-  const isPipe = terminalWidth() === Infinity;
   const limit = ({ row }: Group): string =>
-    (isPipe ? limitCell : limitText)(results.filter(({ replay }) => replay === row.replay)) || "–";
+    (isPipe() ? limitCell : limitText)(results.filter(({ replay }) => replay === row.replay)) || "–";
   const hasReads = groups.some(({ row }) => row.theory.read !== null || row.readBy !== "log");
   const isSplit = groups.some(({ figures }) => differClearly(figures.read, figures.write));
   const columns: readonly (readonly [title: string, isShown: boolean, cell: (group: Group) => string])[] = [
@@ -236,7 +234,7 @@ const tableOf = (
     ["meets", thresholds.length > 0, ({ row }) => (row.wasSimulated ? targetCell(row) : "–")],
     // Closed forms assume that only latency limits a run, so the column appears where that does not hold.
     [
-      isPipe ? limitTitle : "bottleneck",
+      isPipe() ? limitTitle : "bottleneck",
       results.some((result) => !result.scenario && result.limit && result.limit.by !== "latency"),
       limit,
     ],

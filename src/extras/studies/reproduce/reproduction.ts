@@ -11,6 +11,7 @@ import type { Found } from "./execute.ts";
 import type { PlannedFigure, PlannedPoint, PlannedReproduction, Work } from "./plan.ts";
 import type { Measure, Published, PublishedPoint } from "./published.ts";
 import { statisticOf as knownStatistic, unansweredAt } from "../../../bench/result/metric.ts";
+import { mean } from "../../../sdk/core/lists.ts";
 
 export interface ReproductionFile {
   readonly schema: "paxbench.reproduce/1";
@@ -350,8 +351,6 @@ const serviceOf = (turns: readonly number[], results: readonly RunResult[], stat
   if (statistic === "median") return { ...nothing, value: middle === Infinity ? "never" : middle, remark };
   return { ...nothing, value: worst <= promptly && changes <= 1 ? "progress" : "unavailable", remark };
 };
-
-const mean = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0) / values.length;
 
 const statisticOf = (values: readonly number[], statistic: "median" | "mean" | "min" | "max"): number => {
   const sorted = values.toSorted((a, b) => a - b);

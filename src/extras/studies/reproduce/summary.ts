@@ -1,6 +1,6 @@
 /** Formats the terminal output of `reproduce`: one table per figure, with a row per point. */
 import type { ReproducedFigure, ReproducedPoint, ReproductionFile } from "./reproduction.ts";
-import { plural } from "../../../report/text.ts";
+import { plural } from "../../../sdk/core/lists.ts";
 import { figure as number, table } from "../../../report/terminal/table.ts";
 import { prose } from "../../../report/terminal/terminal.ts";
 
