@@ -1,0 +1,24 @@
+/** The second step of `paxbench run`: its flags become a plan, and bad input ends here. */
+import { withFittingDefaults, withNeededFlags, type RunFlags } from "../../bench/plan/flags.ts";
+import { planOf } from "../../bench/plan/plan.ts";
+import type { Plan } from "../../bench/plan/planned.ts";
+import { withUsualProtocols } from "../../bench/plan/protocols.ts";
+import { UsageError } from "../../sdk/core/errors.ts";
+
+/** `typed` names the flags that the user has given, and `argv` has the words after the command's name. Throws a `UsageError`. */
+export async function planRun(flags: RunFlags, typed: Set<string>, argv: readonly string[]): Promise<Plan> {
+  const planWith = (completed: RunFlags) => planOf(withFittingDefaults(completed, typed), process.cwd());
+  let plan: Plan;
+  try {
+    plan = await withNeededFlags(withUsualProtocols(flags), typed, planWith);
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    const { withSweepHint } = await import("../hints.ts");
+    throw new UsageError(
+      await withSweepHint(error.message, { flags: { ...flags, cpuProf: undefined }, typed, vary: [] }, argv),
+    );
+  }
+  if (flags.paired && plan.protocols.length === 1)
+    throw new UsageError("--paired: there is only one protocol; name two or more, as in -p a=NAME,b=NAME");
+  return plan;
+}
