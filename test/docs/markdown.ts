@@ -19,6 +19,7 @@ export const pages: readonly Page[] = globSync(
     "src/**/*.md",
     "results/README.md",
     "protocols/**/*.md",
+    "workloads/*.md",
     "deploy/*.md",
     "test/README.md",
     "test/benchmarks/README.md",

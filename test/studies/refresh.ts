@@ -10,6 +10,7 @@
  *   label ends in "closed form" gets the values of closed-forms.ts. A cell with "–" stays as it is.
  * - `<!-- plot: NAME -->` precedes an image, which becomes a copy of that plot. With `NAME over closed form`, that form is
  *   drawn under its lines. With `NAME of COMMAND`, the plot is that of a command which the page does not show.
+ * - `<!-- example: FOLDER -->` copies the report's `findings.md` and the figures that its page shows to that folder.
  *
  * pictures.ts draws the other images, such as screenshots.
  *
@@ -102,6 +103,15 @@ const overClosedForm = (file: string, name: string, predicted: Iterable<RunResul
   return toSvg(spec);
 };
 
+const writeExample = (report: string, folder: string): void => {
+  const [unfolded] = readFileSync(join(report, "report.html"), "utf8").split("<details");
+  rmSync(join(folder, "plots"), { recursive: true, force: true });
+  mkdirSync(join(folder, "plots"), { recursive: true });
+  copyFileSync(join(report, "findings.md"), join(folder, "findings.md"));
+  for (const [, figure] of unfolded!.matchAll(/href="(plots\/[^"]+\.svg)"/g))
+    copyFileSync(join(report, figure!), join(folder, figure!));
+};
+
 /** `text` begins with a block of commands: its last one measures, unless a `report` follows. */
 const refreshed = async (text: string, images: string): Promise<string> => {
   for (const [, name, command, image] of text.matchAll(/<!-- plot: (\S+) of (.+) -->\n!\[.*\]\((.+)\)/g))
@@ -120,6 +130,7 @@ const refreshed = async (text: string, images: string): Promise<string> => {
     if (over === undefined) copyFileSync(`${plot}.svg`, target);
     else writeFileSync(target, await overClosedForm(`${plot}.vl.json`, name!, predicted.values()));
   }
+  for (const [, folder] of text.matchAll(/<!-- example: (\S+) -->/g)) writeExample(dirname(plots!), join(images, folder!));
   return text.replaceAll(/(?<=<!-- table: (\S+) -->\n)(?:\|.*\n)+/g, (table, measure: string) =>
     measure === "agreement"
       ? agreementTable(table, read("reproduction.json"))
