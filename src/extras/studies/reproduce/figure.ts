@@ -3,6 +3,7 @@ import type { TopLevelSpec } from "vega-lite";
 import { percent } from "../../../bench/result/percent.ts";
 import type { ReproducedFigure, ReproducedPoint } from "./reproduction.ts";
 import type { Figure } from "../../../report/figures/figures.ts";
+import { plural } from "../../../sdk/core/lists.ts";
 import { lines } from "../../../report/text.ts";
 import { ink, muted, titled } from "../../../report/figures/theme.ts";
 import { valueAxis } from "../../../report/figures/value-axis.ts";
@@ -35,7 +36,7 @@ const frameOf = (
     ...lines(source.split(" "), " ", lineWidth),
     ...lines(
       [
-        `${inferred.length === 0 ? "no input" : inferred.length === 1 ? "one input" : `${inferred.length} inputs`} inferred`,
+        ...(inferred.length === 0 ? [] : [`${plural(inferred.length, "assumption")} about the paper's setup`]),
         ...(tolerance.share === 0 ? [] : [`tolerance ${percent(tolerance.share)} and the error of reading a plot`]),
         ...(costs === null ? [] : [`CPU costs ${costs.split(":")[0]}`]),
         ...more,
@@ -60,7 +61,7 @@ function values(figure: ReproducedFigure): TopLevelSpec {
   const who = { field: "who", type: "nominal", legend: { orient: "top", symbolSize: 110 } } as const;
   const colour = { ...who, scale: { domain, range: shown.map((one) => one.colour) } };
   const shape = { ...who, scale: { domain, range: shown.map((one) => one.shape) } };
-  const measured = `${y}, ${relativeTo === null ? `${unit}; ours of virtual time` : `multiples of ${relativeTo}; ours in virtual time`}`;
+  const measured = `${y}, ${relativeTo === null ? unit : `multiples of ${relativeTo}`}`;
   const axis = valueAxis(
     "value",
     measured,
@@ -69,7 +70,7 @@ function values(figure: ReproducedFigure): TopLevelSpec {
   const positions = [...Map.groupBy(numbers, ({ at }) => at)];
   const title = { titleAngle: 0, titleAlign: "right", titleBaseline: "middle", titleFontWeight: 600 } as const;
   return {
-    ...frameOf(figure, positions.length === 1 ? [] : [`bold, at the left: ${x}`]),
+    ...frameOf(figure, positions.length === 1 ? [] : [`rows are grouped by "${x}"`]),
     spacing: 8,
     vconcat: positions.map(([position, rows], i) => ({
       width: 560,

@@ -73,7 +73,7 @@ describe("a published figure with ours beside it", () => {
     const svg = await toSvg(reproductionFigure(figure)!.spec);
     for (const text of [
       "A figure — simulated (virtual time)",
-      "one input inferred",
+      "1 assumption about the paper",
       "ours, beyond tolerance",
       "latency, ms",
     ])
