@@ -5,17 +5,17 @@ import type { Plan } from "../../bench/plan/planned.ts";
 import { withUsualProtocols } from "../../bench/plan/protocols.ts";
 import { UsageError } from "../../sdk/core/errors.ts";
 
-/** `typed` names the flags that the user has given, and `argv` has the words after the command's name. Throws a `UsageError`. */
-export async function planRun(flags: RunFlags, typed: Set<string>, argv: readonly string[]): Promise<Plan> {
-  const planWith = (completed: RunFlags) => planOf(withFittingDefaults(completed, typed), process.cwd());
+/** `given` names the flags that the user has typed, and `argv` has the words after the command's name. Throws a `UsageError`. */
+export async function planRun(flags: RunFlags, given: Set<string>, argv: readonly string[]): Promise<Plan> {
+  const planWith = (completed: RunFlags) => planOf(withFittingDefaults(completed, given), process.cwd());
   let plan: Plan;
   try {
-    plan = await withNeededFlags(withUsualProtocols(flags), typed, planWith);
+    plan = await withNeededFlags(withUsualProtocols(flags), given, planWith);
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
     const { withSweepHint } = await import("../hints.ts");
     throw new UsageError(
-      await withSweepHint(error.message, { flags: { ...flags, cpuProf: undefined }, typed, vary: [] }, argv),
+      await withSweepHint(error.message, { flags: { ...flags, cpuProf: undefined }, typed: given, vary: [] }, argv),
     );
   }
   if (flags.paired && plan.protocols.length === 1)

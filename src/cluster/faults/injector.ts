@@ -180,7 +180,10 @@ export class Injector {
         if (fault.from !== undefined) return;
         host.healMachines([...own]);
         if (!this.#hasEnded) this.traitors.heal([...own]);
+        return;
       }
+      default:
+        return fault satisfies never;
     }
   }
 

@@ -31,5 +31,7 @@ const shapes = z.discriminatedUnion("type", [
   z.looseObject({ type: z.literal("heal"), from: end.exactOptional(), to: end.exactOptional() }),
 ]);
 
-/** This does not compile if a kind has no shape, whose results could then not be read. */
-export const fault: Fault["type"] extends z.output<typeof shapes>["type"] ? z.ZodType<Fault> : never = shapes;
+export const fault: z.ZodType<Fault> = shapes;
+
+// This does not compile if a kind has no shape, whose results could then not be read.
+true satisfies Fault["type"] extends z.output<typeof shapes>["type"] ? true : false;

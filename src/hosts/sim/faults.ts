@@ -229,6 +229,8 @@ export class SimulatedFaults implements Actor, FaultHost, GroupStepsHost, MovesH
         return;
       case "clock":
         return node.setClock(fault.rate, fault.jump);
+      default:
+        return fault satisfies never;
     }
   }
 

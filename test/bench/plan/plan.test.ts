@@ -317,7 +317,7 @@ describe("a mistake is told in one line that says what, where, and what is allow
           "name: late\nsteps:\n  - { at: 1s, heal: all }\n  - { at: 20ms, clock: { replica: 0, rate: 2 } }\n",
         ),
       },
-      /^--scenario late: step 2, clock at 20ms: tcp cannot do that; it can crash, damage, restart, pause, cut, /,
+      /^--scenario late: step 2, clock at 20ms: tcp cannot do that; it can crash, damage, restart, pause, slow, cut, /,
     ],
     [
       "damage where there is no journal",
