@@ -38,3 +38,9 @@ export const verdictOf = (check: CheckName, { violations, examined }: Evidence):
 
 export const examinedWhere = (examined: Examined, keeps: (check: CheckName) => boolean): Examined =>
   Object.fromEntries(Object.entries(examined).filter(([check]) => keeps(check as CheckName)));
+
+/** Returns a line that says why no request got a reply, if the counts of a run show that. */
+export const causeOfSilence = ({ agreement = 0, exactlyOnce }: Examined): string[] =>
+  agreement > 0 && exactlyOnce === 0
+    ? ["commands were committed, but none was executed; call effects.execute for each of them in order"]
+    : [];

@@ -52,7 +52,7 @@ export function unknownCommand(name: string, rest: readonly string[]): string {
 function misspeltRange(flag: string, value: string): string | undefined {
   if (["clients", "replicas", "partitions", "rate", "seed"].includes(flag) && /^\d+-\d+$/.test(value))
     return `--${flag} ${value}: a range has two dots, as in paxbench sweep --${flag} ${value.replace("-", "..")}`;
-  const [, last = 0] = /^\d+\.\.(\d+)(?::\d+)?$/.exec(value) ?? [];
+  const [, last = 0] = /^\d+(?:\.\.|-)(\d+)(?::\d+)?$/.exec(value) ?? [];
   return flag === "conflict" && Number(last) > 1
     ? `--conflict ${value}: allowed: rates in 0..1 or percentages, as in paxbench sweep --conflict 0,10%,50%,100%`
     : undefined;

@@ -91,6 +91,12 @@ test.each([
   expect(hint).toEqual(flag && expect.stringContaining(flag));
 });
 
+test("a list in an operation is not mistaken for the list of operations", async () => {
+  const event = (type) => JSON.stringify({ client_no: 0, hops: [{ to: 1 }], type, f: "read", value: null });
+  writeFileSync(join(folder, "h.jsonl"), `${event("invoke")}\n${event("ok")}\n`);
+  await expect(checked(join(folder, "h.jsonl"))).rejects.toThrow("--fields process=client_no");
+});
+
 test("a counterexample names only a few of the keys that transactions tie together", async () => {
   const writes = Array.from({ length: 30 }, (_, key) => ["txn", `[[:w ${key} 1] [:w ${key + 1} 2]]`]);
   const torn = ["txn", "[[:r 0 nil] [:r 1 nil]]", "[[:r 0 1] [:r 1 nil]]"];

@@ -130,7 +130,8 @@ const refreshed = async (text: string, images: string): Promise<string> => {
     if (over === undefined) copyFileSync(`${plot}.svg`, target);
     else writeFileSync(target, await overClosedForm(`${plot}.vl.json`, name!, predicted.values()));
   }
-  for (const [, folder] of text.matchAll(/<!-- example: (\S+) -->/g)) writeExample(dirname(plots!), join(images, folder!));
+  for (const [, folder] of text.matchAll(/<!-- example: (\S+) -->/g))
+    writeExample(dirname(plots!), join(images, folder!));
   return text.replaceAll(/(?<=<!-- table: (\S+) -->\n)(?:\|.*\n)+/g, (table, measure: string) =>
     measure === "agreement"
       ? agreementTable(table, read("reproduction.json"))

@@ -7,7 +7,6 @@ import { excerpt } from "../../sdk/core/spelling.ts";
 import { wordOf } from "../../sdk/history/events.ts";
 import { reject } from "../../sdk/history/parse-error.ts";
 import { json, textOf } from "../../sdk/history/notation.ts";
-import { refuseOtherList } from "../../sdk/history/records.ts";
 import { parseTime } from "./dates.ts";
 import type { Names, Unused } from "./names.ts";
 
@@ -125,7 +124,6 @@ export class Gaps {
 
   /** Throws a `ParseError` for a record that lacks a required field. */
   refuse(ours: string, unused: readonly Unused[], state = "missing"): never {
-    for (const { name, value } of unused) refuseOtherList(name, value);
     const usual = ours === "return" ? "the time of the reply in a field named return" : `a field named ${ours}`;
     if (unused.length === 0) return reject(`${ours} is ${state}; allowed: ${usual}`);
     const others = unused.filter(({ plain }) => !harmless.has(plain));

@@ -22,7 +22,6 @@ export const withInitial = (operations: readonly HistoryOperation[], initial: Va
   const plain = (value: Value): Value => (value === initial ? null : value);
   const replaced = <A extends Access>(access: A): A[] => {
     const { f, value, expected, result } = access;
-    if (f !== "append" && ![value, expected, result].includes(initial)) return [access];
     if (f !== "append")
       return [{ ...access, value: plain(value), expected: plain(expected), result: plain(result), recorded: access }];
     if (initial !== "") throw new UsageError(`--initial ${JSON.stringify(initial)}: the history appends; allowed: ""`);

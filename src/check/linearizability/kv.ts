@@ -101,7 +101,20 @@ export const kv: DescribedModel<HistoryOperation> = {
 /** Returns the model for a store in which an absent key reads as `initial`. */
 export const kvWith = (initial: Value): DescribedModel<HistoryOperation> => ({
   ...kv,
-  describeState: (state) => kv.describeState(state ?? initial),
+  describe: (operation) => {
+    // The steps into which a transaction or a scan was split have no line of their own in the file.
+    if (initial === null || !isOnOneKey(operation) || operation.recorded) return kv.describe(operation);
+    const { value, expected, result } = operation;
+    return kv.describe({
+      ...operation,
+      value: value ?? initial,
+      expected: expected ?? initial,
+      result: result ?? initial,
+    });
+  },
+  describeState: (state) =>
+    kv.describeState(state ?? initial) +
+    (state instanceof Store && initial !== null ? `, others ${show(initial)}` : ""),
 });
 
 /**

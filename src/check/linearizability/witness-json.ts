@@ -1,6 +1,6 @@
 /** Converts the witness of a linearizability violation to the JSON that results and `check --json` contain. */
 import { answerLine, asRecorded, callLine } from "../history.ts";
-import type { HistoryOperation, KeyOperation } from "../history.ts";
+import type { HistoryOperation, KeyOperation, Value } from "../history.ts";
 import { answerValue, callValue } from "../operation-json.ts";
 import { Store } from "./store.ts";
 import type { Witness } from "./witness.ts";
@@ -47,24 +47,20 @@ export interface WitnessJson {
   readonly open: readonly OperationJson[];
 }
 
-export const witnessJson = ({
-  keys,
-  exact,
-  prefix,
-  state,
-  culprit,
-  cannotFollow,
-  open,
-}: Witness<HistoryOperation>): WitnessJson => ({
+/** `initial` is the value of an absent key. */
+export const witnessJson = (
+  { keys, exact, prefix, state, culprit, cannotFollow, open }: Witness<HistoryOperation>,
+  initial: Value = null,
+): WitnessJson => ({
   keys,
   exact,
   prefixLength: prefix.length,
   prefix: prefix.slice(-shown).map(({ operation, returned, state }) => ({
     ...operationJson(operation),
     resultKnown: returned,
-    stateAfter: stateJson(state),
+    stateAfter: stateJson(state ?? initial),
   })),
-  state: stateJson(state),
+  state: stateJson(state ?? initial),
   culprit: operationJson(culprit),
   cannotFollow: cannotFollow.map(operationJson),
   open: open.map(operationJson),

@@ -17,6 +17,12 @@ export const keysNamed = (keys: readonly string[]): string => {
   return named.join(", ") + (keys.length > mostKeys ? ` and ${keys.length - mostKeys} more` : "");
 };
 
+/** Returns the keys of a witness, beginning with those of the operation that has no place. */
+export const keysByBlame = ({ keys, culprit }: Witness<HistoryOperation>): string[] => {
+  const own = culprit.f === "txn" ? culprit.value.map(({ key }) => key) : [culprit.key];
+  return keys.length > mostKeys ? keys.toSorted((a, b) => +own.includes(b) - +own.includes(a)) : [...keys];
+};
+
 /** Shows how far a valid order goes, how it ends, and what cannot follow. Operations are identified by their lines. */
 export const witnessText = (
   witness: Witness<HistoryOperation>,
@@ -39,7 +45,7 @@ export const witnessText = (
     ? `up to ${beforeAnswer(culprit)} there is a valid order, but none explains the reply on line ${answerLine(culprit)}`
     : `no order; one that goes up to ${beforeAnswer(culprit)} is the longest found in time`;
   return [
-    `key ${keysNamed(keys)}: ${claim}`,
+    `key ${keysNamed(keysByBlame(witness))}: ${claim}`,
     section(end.length < prefix.length ? `order, the last ${end.length} of ${prefix.length}` : "order", placed),
     `state: ${model.describeState(state)}`,
     section("cannot follow", cannotFollow.map(columns)),

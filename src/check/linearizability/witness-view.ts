@@ -5,6 +5,7 @@ import { describer } from "./describer.ts";
 import type { DescribedModel } from "./model.ts";
 import { reasonOf } from "./witness-reason.ts";
 import type { Witness } from "./witness.ts";
+import { keysByBlame } from "./witness-text.ts";
 
 /** The view keeps this many steps from the end of the prefix, and this many of the latest operations outside it. */
 const stepsShown = 40;
@@ -75,7 +76,7 @@ export const viewOf = (
     };
   };
   return {
-    keys,
+    keys: keysByBlame(witness),
     exact,
     reason: reasonOf(witness, model, callers),
     stepCount: prefix.length,

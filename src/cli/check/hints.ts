@@ -17,15 +17,21 @@ export interface Reading {
   readonly check: (operations: Operations) => HistoryVerdict;
 }
 
+const isOnLists = (operation: HistoryOperation): boolean =>
+  operation.f === "txn" && operation.value.every(({ f }) => f === "read" || f === "append");
+
 export function hintOn({ witness }: Pick<HistoryVerdict, "witness">, reading: Reading): string | null {
   const { request, reader, operations, check } = reading;
-  const keysOf = kv.keysIn!(operations);
   const keys = new Set(witness?.keys);
-  const shown = witness ? operations.filter((one) => keysOf(one).some((key) => keys.has(key))) : operations;
+  const onShownKeys = (all: Operations): Operations => {
+    const keysOf = kv.keysIn!(all);
+    return witness ? all.filter((one) => keysOf(one).some((key) => keys.has(key))) : all;
+  };
+  const shown = onShownKeys(operations);
   // A history may have a real violation after the one that the flag removes.
   const helps = (reread: (operations: Operations) => Operations): boolean => {
     try {
-      const { violations, limit, witness: next } = check(reread(shown));
+      const { violations, limit, witness: next } = check(onShownKeys(reread(operations)));
       if (violations.length === 0) return limit === undefined;
       return next !== undefined && witness !== undefined && next.culprit.returned > witness.culprit.returned;
     } catch (error) {
@@ -40,7 +46,7 @@ export function hintOn({ witness }: Pick<HistoryVerdict, "witness">, reading: Re
   }
   const aboutNil = request.nil === undefined && /EDN|Jepsen/.test(reader.form) ? nilHint(shown) : null;
   if (aboutNil !== null && helps(withoutNilReads)) return aboutNil;
-  return reader.hasLists
+  return reader.hasLists && operations.every(isOnLists)
     ? "These transactions append to lists. --model list-append names the anomaly, and with --html draws its cycle."
     : null;
 }

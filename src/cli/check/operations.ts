@@ -138,7 +138,7 @@ export const checkOperationFiles = async (
     return {
       linearizable: holds,
       ...extent,
-      witness: witness === undefined ? null : witnessJson(witness),
+      witness: witness === undefined ? null : witnessJson(witness, initial),
       ...explanation,
     };
   const implied = origin === "run" && ({ linearizable: holds && "unknown" } as const);

@@ -31,6 +31,7 @@ import { transactionSettingsOf } from "./transactions.ts";
 import type { WalkCase } from "./schema.ts";
 import { workloadIn } from "./workload.ts";
 import { plural } from "../../sdk/core/lists.ts";
+import { causeOfSilence } from "../../check/violation.ts";
 
 /**
  * A checker's report. `liveness` means that requests stayed open although all faults were healed, `exception` that the
@@ -200,6 +201,7 @@ export const prepareCase = (given: Subject, fuzzCase: FuzzCase, hooks: Simulatio
               kind: "liveness",
               detail: [
                 `${late} 30 s after all faults were healed`,
+                ...causeOfSilence(outcome.examined),
                 ...(open === 0 && layout.manager !== null ? [] : statusLines(statuses)),
               ].join("\n"),
             },

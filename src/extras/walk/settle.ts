@@ -3,7 +3,7 @@
  * more at each node must be answered, and all replicas must come to the same state.
  */
 import { statusLines, statusText } from "../../check/status-text.ts";
-import type { CheckName } from "../../check/violation.ts";
+import { causeOfSilence, type CheckName } from "../../check/violation.ts";
 import {
   firstReplicas,
   membersOf,
@@ -18,7 +18,7 @@ import type { CheckedGroup } from "../../hosts/sim/checked-group.ts";
 import { statesOf } from "../../hosts/sim/checked-replica.ts";
 import { quorumOf } from "./tolerance.ts";
 import type { Walk } from "./walk.ts";
-import { plural } from "../../sdk/core/lists.ts";
+import { plural, sum } from "../../sdk/core/lists.ts";
 
 const drainLimit: Micros = 30 * second;
 const requestTimeout: Micros = 2 * second;
@@ -56,7 +56,8 @@ export const whyUnsettled = (walk: Walk): { readonly kind: CheckName | "liveness
         ? `${plural(open.length, "request")} still had no reply`
         : "a membership change had not completed";
     const statuses = replicasOf(walk, group).map(({ engine }) => engine?.status() ?? null);
-    const lines = [`${what} ${when}`, ...statusLines(statuses)];
+    const counts = { agreement: group.checks.agreement.examined, exactlyOnce: sum(group.checks.ledgers.executions) };
+    const lines = [`${what} ${when}`, ...causeOfSilence(counts), ...statusLines(statuses)];
     return walk.layout.inGroup({ kind: "liveness", detail: lines.join("\n") } as const, group.id);
   }
   if (walk.agents.areBusy) {

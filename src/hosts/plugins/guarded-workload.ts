@@ -4,6 +4,7 @@ import { faultInDraw, faultInOperation } from "../../sdk/core/bad-operation.ts";
 import { UsageError } from "../../sdk/core/errors.ts";
 import { outOfMemory, thrown } from "../../sdk/core/thrown.ts";
 import type { Draw, OperationSource, Preparation, Workload } from "../../sdk/core/workload.ts";
+import type { OperationResult } from "../../sdk/core/operation.ts";
 
 const refusal = (file: string, call: string, fault: string): UsageError =>
   new UsageError(`workload ${file}: ${call}: ${fault}`).about("workload");
@@ -43,7 +44,26 @@ class GuardedSource implements OperationSource {
     }
     const fault = faultInDraw(draw);
     if (fault !== null) throw refusal(this.#file, `next(${sequence})`, fault);
-    return draw;
+    return draw.onResult === undefined && draw.audit === undefined ? draw : this.#withCallbacks(draw, sequence);
+  }
+
+  #withCallbacks(draw: Draw, sequence: number): Draw {
+    const callback =
+      <T>(name: string, work: (result: OperationResult) => T) =>
+      (result: OperationResult): T =>
+        calling(
+          this.#file,
+          `${name} of next(${sequence})`,
+          () => work(result),
+          () => null,
+        );
+    return {
+      ...draw,
+      operation: draw.operation,
+      shared: draw.shared,
+      ...(draw.onResult && { onResult: callback("onResult", (result) => draw.onResult!(result)) }),
+      ...(draw.audit && { audit: callback("audit", (result) => draw.audit!(result)) }),
+    };
   }
 }
 
@@ -60,6 +80,20 @@ const faultInPrepared = (operation: unknown): string | null => {
   return fault && `operation${fault}`;
 };
 
+const faultInSplits = (splits: unknown): string | null =>
+  splits === undefined || Array.isArray(splits) ? null : `its result${mustBe("a list of keys", splits)}`;
+
+const dataFields: Record<Exclude<keyof Workload, "create" | "prepare" | "splits">, true> = {
+  name: true,
+  summary: true,
+  source: true,
+  options: true,
+  properties: true,
+  model: true,
+  competes: true,
+  stickyClients: true,
+};
+
 /** The methods of the result throw a `UsageError` that names `file`. */
 export const guarded = (workload: Workload, file: string): Workload => {
   const prepare = (options: object): Preparation => {
@@ -70,15 +104,16 @@ export const guarded = (workload: Workload, file: string): Workload => {
         calling(file, `operation(${index}) of prepare`, () => preparation.operation(index), faultInPrepared),
     };
   };
-  const { name, summary, source, options, splits } = workload;
-  // The members of a class's instance may be inherited, so spreading is not enough.
+  const splits = (partitions: number, options: object) =>
+    calling(file, "splits", () => workload.splits!(partitions, options), faultInSplits);
+  // The fields of a class's instance may be inherited, so spreading it is not enough.
+  const fields = Object.keys(dataFields).flatMap((name) =>
+    name in workload ? [[name, Reflect.get(workload, name)]] : [],
+  );
   return {
     ...workload,
-    name,
-    summary,
-    source,
-    options,
-    ...(splits && { splits: splits.bind(workload) }),
+    ...Object.fromEntries(fields),
+    ...(workload.splits && { splits }),
     ...(workload.prepare && { prepare }),
     create: (env, values) =>
       new GuardedSource(

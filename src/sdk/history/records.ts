@@ -41,14 +41,6 @@ const listIn = (object: Fields): string | undefined => {
   return Array.isArray(list) && list.every(isMapping) ? name : undefined;
 };
 
-/** No flag could help with a list of operations under another name, so the refusal must not suggest one. */
-export const refuseOtherList = (name: string, value: unknown): void => {
-  if (hasMappings(value))
-    reject(
-      `has a list named ${excerpt(name)}; allowed: the operations alone, or in a list named history, events or operations, as in {"operations": […]}`,
-    );
-};
-
 const operationOf = (value: unknown): Fields =>
   isMapping(value) ? value : reject(`${json(value)} is not an operation; ${allowed}`);
 
@@ -59,8 +51,11 @@ export class Records implements Iterable<Fields> {
   readonly #notation: Notation;
   #form = "JSON";
   #isLog = false;
+  #isFirst = true;
   /** The name of a list of mappings beside the one that was read. */
   #otherList: string | undefined;
+  /** The lists of mappings in an object that is the whole file. */
+  #unreadLists: string[] = [];
 
   constructor(lines: Iterable<string>) {
     this.#lines = lines[Symbol.iterator]();
@@ -73,8 +68,12 @@ export class Records implements Iterable<Fields> {
     return this.#otherList === undefined ? form : `${form}, without the list ${excerpt(this.#otherList)}`;
   }
 
-  /** Adds to the refusal of a record where its error came from, because a log's columns have no names. */
+  /** Adds to the refusal of a record what only its surroundings show. */
   explained(refusal: string): string {
+    // No flag could help with this, so the refusal must not suggest one.
+    if (this.#unreadLists.length > 0)
+      return `has a list named ${excerpt(this.#unreadLists.join(" and one named "), 100)}; allowed: the operations alone, or in a list named history, events or operations, as in {"operations": […]}`;
+    // A log's columns have no names.
     if (!this.#isLog) return refusal;
     return refusal.replace(/error is (".*?")(?=; allowed)/, "the text behind the value, $1, was taken for an error");
   }
@@ -111,10 +110,20 @@ export class Records implements Iterable<Fields> {
       const record = notation.read();
       if (isDiscarded) continue;
       const name = listIn(operationOf(record));
-      if (name === undefined) yield record as Fields;
+      if (name === undefined) yield this.#single(record as Fields, list === 0);
       else yield* this.#listed(record as Fields, name);
     }
     if (list > 0) throw new ParseError("the list that begins on this line is cut off; allowed: a whole one", list);
+  }
+
+  /** Returns an object that is read as one operation, and notes its lists in case that fails. */
+  #single(object: Fields, isOutermost: boolean): Fields {
+    if (!this.#isFirst) return object;
+    this.#isFirst = false;
+    const lists = Object.keys(object).filter((name) => hasMappings(object[name]));
+    if (lists.length > 0 && isOutermost && !("f" in object) && this.#notation.peek() === undefined)
+      this.#unreadLists = lists;
+    return object;
   }
 
   /** Returns the operations in an object's list, and notes any other list. */
@@ -143,7 +152,7 @@ export class Records implements Iterable<Fields> {
       if (name !== "__proto__") object[name] = items === undefined ? value : held;
     }
     const name = streamed ?? listIn(object);
-    if (name === undefined) yield object;
+    if (name === undefined) yield this.#single(object, true);
     else yield* this.#located(this.#listed(object, name), lines);
   }
 

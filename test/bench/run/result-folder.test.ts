@@ -16,7 +16,7 @@ test("results/latest links to the last of several results, and is named if it ca
   unlinkSync(latest);
   mkdirSync(latest);
   expect(create).toThrow(
-    `${latest}: cannot write there (EISDIR); choose a link, or nothing, in a folder that can be written`,
+    `${latest}: cannot write there (it is a folder, not a file); choose a link, or nothing, in a folder that can be written`,
   );
 });
 

@@ -31,7 +31,8 @@ test.each([
   [() => readOf(["k"]), /its result must be { operation, shared }, but is of type "get"$/],
   [async () => of(readOf(["k"]))(), /but is a Promise$/],
   [() => of(writeOf("key", value))(), /writeOf: keys must be a list, .* \(guarded-workload.test.ts:\d+\)$/],
-  [() => of(writeOf(["k"], pooledValue(1, 2)))(), /the length of a value must be a number of bytes, but is missing/],
+  [() => of(writeOf(["k"], pooledValue(1, 2)))(), /the length of a value must be a number from 0 on, but is missing/],
+  [() => of(writeOf(["k"], pooledValue({ client: 1 }, 2, 8)))(), /the client of a value must be a number/],
 ])("a mistake in next names the file, the field and what it must be: %#", (next, message) => {
   const refusal = refusalOf(() => drawing(next).next(3));
   expect(refusal).toMatch(/^workload mine.ts: next\(3\): /);
@@ -40,6 +41,14 @@ test.each([
 
 test.each([
   [() => workloadWith({ create: () => () => {} }).create({}, {}), /create: its result must be an object with a method/],
+  [() => workloadWith({ splits: () => "m" }).splits(2, {}), /splits: its result must be a list of keys, but is "m"$/],
+  [
+    () =>
+      drawing(() => ({ operation: readOf(["k"]), audit: (result) => result.a.b }))
+        .next(3)
+        .audit({}),
+    /audit of next\(3\): TypeError/,
+  ],
   [() => workloadWith({ prepare: () => [] }).prepare({}), /prepare: its result must be { count, .* an array$/],
   [
     () =>
@@ -59,6 +68,11 @@ test.each([
 ])("a valid operation passes as it is, also without shared: %j", (operation) => {
   const draw = { operation };
   expect(drawing(() => draw).next(0)).toBe(draw);
+});
+
+test("a workload keeps the fields that it inherits", () => {
+  const inherited = { name: "w", model: "list-append", competes: true };
+  expect({ ...guarded(Object.create(inherited), "mine.ts") }).toMatchObject(inherited);
 });
 
 test("a refusal stays one on its way from a pool's thread, and other errors do not become one", async () => {
