@@ -19,7 +19,7 @@ import type { GroupReport, Report } from "../node/reports.ts";
 import { groupsOf, type RunSettings } from "../node/settings.ts";
 import { nodeName, nodesIn } from "../nodes.ts";
 import type { Cluster, ClusterListener } from "./cluster.ts";
-import { compilerRule, shortestCompilation, ThreadMeter, watchCompiler } from "./compiler-watch.ts";
+import { compilerRule, shortestCompilation, ThreadMeter, usualCompilation, watchCompiler } from "./compiler-watch.ts";
 import { GroupMonitor } from "./group-monitor.ts";
 import {
   compileLimit,
@@ -218,11 +218,12 @@ class Coordinator implements ClusterListener {
     const began = this.#clock.now;
     const meter = untilSteady && shared === null ? ThreadMeter.of(this.#cluster.pids) : undefined;
     const isCompiled = meter === undefined ? null : watchCompiler(began, meter.read, isWarm);
+    const isBlind = untilSteady === "jit" && meter !== undefined && !isWarm;
     const isLevel = (): boolean => this.#transients.length === loads;
     let hasCompiled = false;
     const steady = (): boolean => {
-      if (isCompiled === null) return isLevel();
       const { now } = this.#clock;
+      if (isCompiled === null) return isLevel() && (!isBlind || now - began >= usualCompilation);
       hasCompiled ||= isCompiled(now) && (isWarm || now - began >= shortestCompilation);
       return untilSteady === "jit" ? hasCompiled : isLevel() && (hasCompiled || now - began >= compileLimit);
     };
