@@ -58,6 +58,8 @@ function misspeltRange(flag: string, value: string): string | undefined {
     : undefined;
 }
 
+const isProtocol = (word: string): boolean => valuesOfFlag("protocol", "").includes(word) && !existsSync(word);
+
 /** Returns a better refusal if the words after the command's name have a misplaced name. */
 export async function misplacedName(
   command: string,
@@ -68,7 +70,6 @@ export async function misplacedName(
   if (command === "reproduce")
     return beginsOneOf(first, [...builtIn("published").keys(), "all"]) ? undefined : useOf(first, {});
   const words = argv.filter((word) => !word.startsWith("-"));
-  const isProtocol = (word: string): boolean => valuesOfFlag("protocol", "").includes(word) && !existsSync(word);
   if (command === "compare" && words.length > 0 && words.every(isProtocol))
     return `${first}: no such result; compare takes two result folders. To compare protocols, use paxbench run -p ${words.join(",")}`;
   // In commands that run nothing, -p selects among a result's own names.

@@ -88,11 +88,12 @@ test.each([
 ])("the hint is %s for %j", async (flag, operations) => {
   const { linearizable, hint } = await checked(inTurn(...operations));
   expect(linearizable).toBe(false);
-  expect(hint).toEqual(flag && expect.stringContaining(flag));
+  expect(hint?.match(/--\w+ [\w-]+/)[0]).toBe(flag);
 });
 
+const event = (type) => JSON.stringify({ client_no: 0, hops: [{ to: 1 }], type, f: "read", value: null });
+
 test("a list in an operation is not mistaken for the list of operations", async () => {
-  const event = (type) => JSON.stringify({ client_no: 0, hops: [{ to: 1 }], type, f: "read", value: null });
   writeFileSync(join(folder, "h.jsonl"), `${event("invoke")}\n${event("ok")}\n`);
   await expect(checked(join(folder, "h.jsonl"))).rejects.toThrow("--fields process=client_no");
 });

@@ -117,7 +117,7 @@ const optionsSetBy = (name: string, option: Option, properties: Properties<objec
 const valuesOf = (
   given: readonly Property[],
   { options, unused }: Properties<object>,
-  isReplaced = (_: Property) => false,
+  isReplaced: (property: Property) => boolean = () => false,
 ): Record<string, OptionValue> => {
   const values: Record<string, OptionValue> = {};
   for (const property of new Map(given.map((one) => [folded(one.name), one])).values()) {

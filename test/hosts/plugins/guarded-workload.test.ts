@@ -75,8 +75,9 @@ test("a workload keeps the fields that it inherits", () => {
   expect({ ...guarded(Object.create(inherited), "mine.ts") }).toMatchObject(inherited);
 });
 
+const sent = (error) => keepingRefusals(() => Promise.reject(error))().catch(structuredClone);
+
 test("a refusal stays one on its way from a pool's thread, and other errors do not become one", async () => {
-  const sent = (error) => keepingRefusals(() => Promise.reject(error))().catch(structuredClone);
   const refusal = refusalIn(new Error("a node failed", { cause: await sent(new UsageError("no").about("workload")) }));
   expect(refusal).toEqual(new UsageError("no").about("workload"));
   expect(refusalIn(await sent(new TypeError("no")))).toBeNull();

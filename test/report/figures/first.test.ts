@@ -36,8 +36,6 @@ sampled(test, [{}, { conflict: [0, 0.5, 1] }, { mix: ["a", "b"] }], (_, index) =
   },
 );
 
-const latenciesOf = ({ latencyMs, sites }) => ({ latencyMs, sites });
-
 const turnsIn = (figure) =>
   rowsOf(figure).map(
     ({ series, turn, turns, isLeftOut }) =>
@@ -50,10 +48,11 @@ test("curves that would cover each other take turns with their dashes and marks"
   expect(turnsIn(first)).toEqual(["A 0/2 mark", "B 1/2", "C alone mark", "A 0/2", "B 1/2 mark", "C alone mark"]);
 });
 
+const equalWithThree = ({ replicas }) =>
+  [500, replicas === 3 ? 500 : 300].map((throughputOpsPerSec, id) => run(id, { throughputOpsPerSec }));
+
 test("each panel decides that for itself", () => {
-  const runsAt = ({ replicas }) =>
-    [500, replicas === 3 ? 500 : 300].map((throughputOpsPerSec, id) => run(id, { throughputOpsPerSec }));
-  const figures = figuresOf(sweep({ conflict: [0, 1], replicas: [3, 5] }, runsAt, "throughput"));
+  const figures = figuresOf(sweep({ conflict: [0, 1], replicas: [3, 5] }, equalWithThree, "throughput"));
   const turns = turnsIn(figures.find(({ name }) => name === "throughput-by-conflict"));
   expect(turns.map((one) => one.includes("alone"))).toEqual([false, false, false, false, true, true, true, true]);
 });
