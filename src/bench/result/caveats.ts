@@ -8,7 +8,8 @@ import { clientsIn } from "./silence.ts";
 import { missedKinds } from "./spared.ts";
 import { textOf, warned } from "./warning-rules.ts";
 import { adviceFor, hadNoise, ruleNamed } from "./warnings.ts";
-import { distinct, oneOf } from "../../sdk/core/lists.ts";
+import { distinct, rangeText } from "../../sdk/core/lists.ts";
+import { kindsThat } from "../../cluster/faults/kinds.ts";
 
 /** The runs that a figure or table shows under one name. */
 export interface NamedRuns {
@@ -49,7 +50,7 @@ export const mayBeInLockstep = ({ costs, openLoop, options, work, ...run }: RunR
 function loadNote(series: readonly NamedRuns[], isStored = false): string[] {
   const closed = series.flatMap(({ runs }) => runs).filter(({ openLoop }) => !openLoop);
   const sizes = [...Map.groupBy(closed, ({ replicas }) => replicas)].sort(([a], [b]) => a - b);
-  const totals = sizes.map(([, own]) => oneOf(own.map(clientsIn).sort((a, b) => a - b)));
+  const totals = sizes.map(([, own]) => rangeText(own.map(clientsIn)));
   if (distinct(totals).length < 2) return [];
   const parts = sizes.map(([replicas], index) => `${totals[index]} at replicas=${replicas}`).join(", ");
   if (isStored) return [`the load changes too: clients total ${parts}`];
@@ -244,7 +245,7 @@ export function optionList(series: readonly NamedRuns[], stated: readonly string
   const settings = series.flatMap(({ runs }) => {
     const all = runs.flatMap((run) => [...optionsOf(run)].map(([key, value]) => ({ run, key, value })));
     return [...Map.groupBy(all, ({ key }) => key)].map(([key, own]) => ({
-      text: `${key}=${oneOf(own.map(({ value }) => value))}`,
+      text: `${key}=${inGivenOrder(distinct(own.map(({ value }) => value)))}`,
       runs: own.map(({ run }) => run),
     }));
   });
@@ -312,7 +313,10 @@ export const splitNoteOn = (runs: readonly RunResult[]): string[] =>
 const faultsIn = ({ faults }: RunResult): string[] =>
   Object.entries(faults?.injected ?? {}).flatMap(([type, count]) => (count > 0 ? [type] : []));
 
-const sparingClients: readonly string[] = ["cut", "isolate", "only", "partition", "loss", "duplicate", "reorder"];
+/** Of the faults of links, only a delay also affects the connections of clients. */
+const sparingClients: readonly string[] = kindsThat(({ family }) => family === "link").filter(
+  (kind) => kind !== "delay",
+);
 
 /** Returns the notes on runs in which the effect of a fault depends on the clients as well as on the protocol. */
 export function routingNotes(series: readonly NamedRuns[]): string[] {
@@ -383,3 +387,7 @@ const sweptKeys = (runs: readonly RunResult[]): string[] =>
 
 const valuesOf = (runs: readonly RunResult[], key: string) =>
   distinct(runs.map(({ varied }) => varied![key]!)).sort((a, b) => Number(a) - Number(b) || 0);
+
+/** CSV files have two values of an option in the order of their runs. */
+const inGivenOrder = (values: readonly (string | number | boolean)[]): string =>
+  values.length === 2 ? values.join(" or ") : rangeText(values);

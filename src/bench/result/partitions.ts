@@ -2,7 +2,7 @@
 import type { LatencySummary } from "../../cluster/measure/latency.ts";
 import type { LeaderResult } from "./leaders.ts";
 import type { RunResult } from "./result.ts";
-import { oneOf } from "../../sdk/core/lists.ts";
+import { rangeText } from "../../sdk/core/lists.ts";
 
 /** With one partition, the first two settings are recorded as they were given, but there is no manager. */
 export interface PartitioningResult {
@@ -59,7 +59,7 @@ export const partitionTerms = (runs: readonly RunResult[]): string[] => {
   if (several.length === 0) return [];
   const nodes = [...new Set(several.map(({ spread }) => (spread ? "separate" : "shared")))].join(" or ");
   return [
-    `${oneOf(runs.map(partitionCount))} partitions on ${nodes} nodes`,
-    `key ranges assigned by a group of ${oneOf(several.map(({ managerReplicas }) => managerReplicas))} replicas`,
+    `${rangeText(runs.map(partitionCount))} partitions on ${nodes} nodes`,
+    `key ranges assigned by a group of ${rangeText(several.map(({ managerReplicas }) => managerReplicas))} replicas`,
   ];
 };

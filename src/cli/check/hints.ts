@@ -24,7 +24,7 @@ export function hintOn({ witness }: Pick<HistoryVerdict, "witness">, reading: Re
   const { request, reader, operations, check } = reading;
   const keys = new Set(witness?.keys);
   const onShownKeys = (all: Operations): Operations => {
-    const keysOf = kv.keysIn!(all);
+    const keysOf = kv.keysIn(all);
     return witness ? all.filter((one) => keysOf(one).some((key) => keys.has(key))) : all;
   };
   const shown = onShownKeys(operations);

@@ -6,8 +6,8 @@ import { filesOfPlugins } from "../../sdk/core/thrown.ts";
 const methods = ["restore", "start", "onRequest", "onMessage", "onTimer", "status"] as const;
 
 /** Omits folders, which differ by machine, unless only the folder tells one `index.ts` from another. */
-const nameOf = ({ create, name }: Protocol): string =>
-  /[^/]+(?:\/index\.\w+)?$/.exec(filesOfPlugins.get(create) ?? "")?.[0] ?? name;
+const nameOf = (protocol: { readonly create: object; readonly name: string }): string =>
+  /[^/]+(?:\/index\.\w+)?$/.exec(filesOfPlugins.get(protocol.create) ?? "")?.[0] ?? protocol.name;
 
 /** Throws a `TypeError` if the replica lacks a method that its protocol needs, or if such a method is asynchronous. */
 export const replicaOf = (

@@ -1,4 +1,4 @@
-/** Describes each kind of step in a scenario. All lists of kinds are derived from this table, and a missing row does not compile. */
+/** Describes each kind of step in a scenario. Plans, results and figures derive their lists from this table, and a missing row does not compile. */
 import type { Fault } from "./scenario.ts";
 
 export type Kind = Fault["type"];

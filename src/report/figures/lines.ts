@@ -8,8 +8,8 @@ import { alarm, ink, seriesColour, seriesStyle } from "./theme.ts";
 const markWidth = 7.5;
 const lineWidth = 2;
 
-/** Each curve of a shared line draws this many px in its turn; see overlap.ts. */
-const turnLength = 9;
+/** Each curve of a shared line draws this many px in its turn; see overlap.ts. No protocol has a dash of this length. */
+export const turnLength = 9.5;
 
 type Legend = ReturnType<typeof lineLegend> | null;
 

@@ -1,5 +1,6 @@
 /** Keeps one curve from hiding another. Curves that coincide take turns along one line, so each keeps its colour and its mark. */
 import { distinct } from "../../sdk/core/lists.ts";
+import { list } from "../findings/words.ts";
 
 /** Says where a point is drawn. */
 export interface Place {
@@ -20,16 +21,19 @@ interface Turn {
 /** Marks cover each other within this share of an axis. */
 const markShare = 0.03;
 
+/** Lines hide each other within this share, which is about their width. */
+const lineShare = 0.012;
+
 /** A curve is hidden, and not just touched, if this share of its points is covered. */
 const hiddenShare = 0.75;
 
-const covers = (a: Place, b: Place | undefined): boolean =>
-  b !== undefined && a.shares.every((share, axis) => Math.abs(share - b.shares[axis]!) <= markShare);
+const covers = (a: Place, b: Place | undefined, within: number): boolean =>
+  b !== undefined && a.shares.every((share, axis) => Math.abs(share - b.shares[axis]!) <= within);
 
 type Curve = ReadonlyMap<unknown, Place>;
 
 const hides = (a: Curve, b: Curve): boolean =>
-  [...b].filter(([at, place]) => covers(place, a.get(at))).length >= hiddenShare * b.size;
+  [...b].filter(([at, place]) => covers(place, a.get(at), lineShare)).length >= hiddenShare * b.size;
 
 /** Divides the curves of one panel into sets that share a line. */
 function setsOf(curves: readonly Curve[]): Curve[][] {
@@ -46,23 +50,36 @@ function setsOf(curves: readonly Curve[]): Curve[][] {
 export function inTurns<T extends { readonly series: string }>(all: readonly T[], placeOf: (point: T) => Place) {
   const places = new Map(all.map((point) => [point, placeOf(point)]));
   const turns = new Map<T, Turn>();
+  const names: string[] = [];
   for (const inPanel of Map.groupBy(all, (point) => places.get(point)!.panel).values()) {
     const bySeries = [...Map.groupBy(inPanel, ({ series }) => series).values()];
     const curves = bySeries.map(
       (own): Curve => new Map(own.map((point) => [places.get(point)!.at, places.get(point)!])),
     );
     const order = distinct(inPanel.map((point) => places.get(point)!.at));
-    for (const set of setsOf(curves).filter(({ length }) => length > 1))
+    const sets = setsOf(curves).filter(({ length }) => length > 1);
+    names.push(...sets.map((set) => list(set.map((curve) => bySeries[curves.indexOf(curve)]![0]!.series))));
+    for (const set of sets)
       for (const [turn, curve] of set.entries())
         for (const point of bySeries[curves.indexOf(curve)]!) {
           const place = places.get(point)!;
-          const together = set.filter((other) => covers(place, other.get(place.at)));
+          const together = set.filter((other) => covers(place, other.get(place.at), markShare));
           const isLeftOut = together[order.indexOf(place.at) % together.length] !== curve;
           turns.set(point, { turn, turns: set.length, isLeftOut });
         }
   }
   return {
     points: all.map((point): T & Turn => ({ ...point, ...turns.get(point) })),
-    notes: turns.size > 0 ? ["Curves that coincide share a line, and take turns with their colours and marks."] : [],
+    notes: noteOn(distinct(names)),
   };
+}
+
+/** A longer list of names would not be read. */
+const longestNames = 120;
+
+/** A curve with few points may get no turn for a mark, so the note names those that share a line. */
+function noteOn(sets: readonly string[]): string[] {
+  const names = sets.join("; ");
+  const note = "Curves that coincide take turns with their colours and marks";
+  return sets.length === 0 ? [] : [names.length > longestNames ? `${note}.` : `${note}: ${names}.`];
 }

@@ -1,4 +1,5 @@
 /** The CSS of the report's pages. */
+import { turnLength } from "../figures/lines.ts";
 
 /** The page follows the reader's light or dark setting on screen, and is always light in print. */
 export const style = `
@@ -88,6 +89,9 @@ figure svg { display: block; overflow: visible; }
 .findings li { margin-bottom: .25rem; }
 .all { display: none; }
 body:has(.protocols input:not(:checked)) .all { display: inline; }
+/* A curve that takes turns would have gaps once its partners are hidden. */
+body:has(.protocols input:not(:checked)) [data-series][stroke-dasharray^="${turnLength},"] { stroke-dasharray: none; }
+body:has(.protocols input:not(:checked)) [data-series][opacity="0"] { opacity: 1; }
 .answer, .answers { margin-bottom: 1rem; }
 .answer table { width: 100%; font-size: .95em; }
 .answer tr > * { padding: .35rem 0 .35rem .55rem; }

@@ -9,7 +9,7 @@ import { hasLeader, leaderTitle } from "../../bench/result/leaders.ts";
 import { partitionTerms } from "../../bench/result/partitions.ts";
 import { percent } from "../../bench/result/percent.ts";
 import type { RunResult } from "../../bench/result/result.ts";
-import { distinct, oneOf } from "../../sdk/core/lists.ts";
+import { distinct, rangeText } from "../../sdk/core/lists.ts";
 import { duration, number } from "../text.ts";
 import { hasSites, placeIn, transportNames } from "./names.ts";
 import { costs } from "./simulated.ts";
@@ -50,7 +50,7 @@ const wordings: Readonly<Record<ConditionName, Wording>> = {
       const [closed, { rates }] = [runs.filter(({ openLoop }) => !openLoop), openLoops(runs)];
       return [
         ...(closed.length > 0 ? [`closed loop, ${clients(closed)}`] : []),
-        ...(rates.length > 0 ? [`open loop, ${oneOf(rates, number)} ops/s`] : []),
+        ...(rates.length > 0 ? [`open loop, ${rangeText(rates, number)} ops/s`] : []),
         ...generators(runs),
       ];
     },
@@ -103,7 +103,7 @@ function shareOfReads(runs: Runs): string[] {
   return [shares.some((share) => share > 0) ? `${inPercent(shares)} reads` : "only writes"];
 }
 
-const inPercent = (shares: readonly number[]): string => `${oneOf(shares, (share) => number(100 * share))} %`;
+const inPercent = (shares: readonly number[]): string => `${rangeText(shares, (share) => number(100 * share))} %`;
 
 function scenarios(runs: Runs): string[] {
   return distinct(runs.flatMap(({ scenario }) => (scenario ? [`scenario ${scenario}`] : [])));
@@ -111,16 +111,16 @@ function scenarios(runs: Runs): string[] {
 
 function generators(runs: Runs): string[] {
   const counts = runs.map(({ environment }) => environment.generators ?? 1);
-  return counts.some((count) => count > 1) ? [`${oneOf(counts)} load generators`] : [];
+  return counts.some((count) => count > 1) ? [`${rangeText(counts)} load generators`] : [];
 }
 
 /** In the header of the terminal's tables, the sites and the costs have lines of their own. */
 export const headerPhrases = (runs: Runs): string[] => [
   ...briefOrder.flatMap((name) => (name === "sites" || name === "costs" ? [] : briefly(name, runs))),
-  `${oneOf(runs.map(({ durationMs }) => Number((durationMs / 1000).toPrecision(4))))} s`,
+  `${rangeText(runs.map(({ durationMs }) => Number((durationMs / 1000).toPrecision(4))))} s`,
 ];
 
-export const seedsOf = (runs: Runs): string => `seed ${oneOf(runs.map(({ seed }) => seed))}`;
+export const seedsOf = (runs: Runs): string => `seed ${rangeText(runs.map(({ seed }) => seed))}`;
 
 export function captionPhrases(runs: Runs): string[] {
   return distinct(reportOrder.flatMap((name) => [...briefly(name, runs), ...(wordings[name].details?.(runs) ?? [])]));
@@ -151,7 +151,7 @@ function network(runs: Runs, nameOf: (run: RunResult) => string): string[] {
       own.map(({ clientSites }) => (clientSites ? `, clients at ${clientSites.join(", ")}` : "")),
     );
     if (trips.every((ms) => ms >= 0) && other === undefined)
-      return `${host} with round trips of ${oneOf(trips)} ms${where}`;
+      return `${host} with round trips of ${rangeText(trips)} ms${where}`;
     if (own.every(({ topology }) => topology === null)) return host;
     const places = either(own, (run) => {
       if (run.topology === null) return "without delays";
@@ -231,7 +231,7 @@ function workloadOptions(runs: Runs): string[] {
   const { name: _, ...parameters } = runs[0]!.workload;
   const list = Object.keys(parameters)
     .filter((key) => !isRedundant(key, runs))
-    .map((key) => `${key}=${oneOf(runs.map((run) => run.workload[key]!))}`);
+    .map((key) => `${key}=${rangeText(runs.map((run) => run.workload[key]!))}`);
   return list.length === 0 ? [] : [`workload options ${list.join(", ")}`];
 }
 
@@ -263,5 +263,5 @@ function either<T>(all: readonly T[], of: (one: T) => string): string {
 /** Returns "5 replicas", "3 or 5 replicas" or "3 to 7 replicas". */
 function counted(runs: Runs, key: "replicas" | "clientsPerSite", noun: string): string {
   const counts = runs.map((run) => run[key]);
-  return `${oneOf(counts)} ${noun}${counts.every((count) => count === 1) ? "" : "s"}`;
+  return `${rangeText(counts)} ${noun}${counts.every((count) => count === 1) ? "" : "s"}`;
 }

@@ -7,13 +7,13 @@ export const sum = (values: readonly number[]): number => values.reduce((total, 
 export const mean = (values: readonly number[]): number => sum(values) / values.length;
 
 /** Returns "3", "3 or 5", or "3 to 7" for more than two numbers. Words keep their order. */
-export function oneOf<T extends string | number | boolean>(
+export function rangeText<T extends string | number | boolean>(
   all: readonly T[],
   text: (value: T) => string = String,
 ): string {
   const values = distinct(all);
   if (!values.every((value) => typeof value === "number")) return values.map(text).join(" or ");
-  const rising = values.toSorted((a, b) => Number(a) - Number(b));
+  const rising = values.toSorted((a, b) => a - b);
   return rising.length <= 2 ? rising.map(text).join(" or ") : `${text(rising[0]!)} to ${text(rising.at(-1)!)}`;
 }
 

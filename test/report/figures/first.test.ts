@@ -43,7 +43,7 @@ const turnsIn = (figure) =>
   );
 
 test("curves that would cover each other take turns with their dashes and marks", () => {
-  const runs = [500, 510, 300].map((throughputOpsPerSec, id) => run(id, { throughputOpsPerSec }));
+  const runs = [500, 505, 300].map((throughputOpsPerSec, id) => run(id, { throughputOpsPerSec }));
   const [first] = figuresOf(sweep({ conflict: [0, 1] }, () => runs, "throughput"));
   expect(turnsIn(first)).toEqual(["A 0/2 mark", "B 1/2", "C alone mark", "A 0/2", "B 1/2 mark", "C alone mark"]);
 });
@@ -172,4 +172,10 @@ test("no subtitle is cut, and it names the options that were changed", () => {
   const changes = { replicaCpu: 0.2, nonDefault: { thrifty: true }, scenario: "a-scenario-with-a-very-long-name" };
   const { subtitle } = figuresOf(sourceOf(resultOf(run(0, changes))))[0].spec.title;
   expect(subtitle.join(" ")).toMatch(/0\.2 CPU cores.*thrifty=true/);
+});
+
+test("curves that are visibly apart keep their own dashes and all their marks", () => {
+  const runs = [500, 515].map((throughputOpsPerSec, id) => run(id, { throughputOpsPerSec }));
+  const [first] = figuresOf(sweep({ conflict: [0, 1] }, () => runs, "throughput"));
+  expect(new Set(turnsIn(first))).toEqual(new Set(["A alone mark", "B alone mark"]));
 });

@@ -72,7 +72,9 @@ export const planCalibration = async (
   const hasOwnCores = replicaCpu !== undefined;
   const isOpen = (setting: string): boolean => {
     const name = settingName(setting);
-    return (name in workload.options || name in harness) && !isSetIn(flags, name);
+    // A setting for one protocol leaves the loads of the others as they are.
+    const forAll = flags.set.filter((given) => settingName(given) === name);
+    return (name in workload.options || name in harness) && !isSetIn({ ...flags, set: forAll }, name);
   };
   const optional = (hasOwnCores ? ownCoreVariants : variants).filter((set) => set.every(isOpen));
   const loads = clients.slice(-2);
