@@ -135,7 +135,9 @@ test("the same as a timeline, which replaces an older one", async () => {
 test("a verdict is told, though the timeline cannot be written", async () => {
   const { code, out, err } = await check(stale, "--html", join(folder, "n".repeat(300)));
   expect([code, out]).toEqual([1, expect.stringMatching(/^not linearizable: /)]);
-  expect(err).toMatch(/^paxbench: --html \S+: cannot write there \(ENAMETOOLONG\); .*\n$/);
+  expect(err).toMatch(
+    /^paxbench: --html \S+: cannot write there \(a part of the path is longer than 255 bytes\); .*\n$/,
+  );
 });
 
 test("a history that holds leaves no timeline", async () => {
@@ -275,7 +277,7 @@ test.each([
   [
     "a page in no folder",
     [stale, "--html", join(folder, "none", "a.html")],
-    /^paxbench: --html \S+: cannot write there \(ENOENT\); name a file .*\n$/,
+    /^paxbench: --html \S+: cannot write there \(there is no such file\); name a file .*\n$/,
   ],
   ["a page that is a folder", [stale, "--html", folder], /^paxbench: --html \S+: is a folder; name a file\n$/],
   ["no memory", [good, "--memory", "0"], /^paxbench: --memory 0: allowed: a whole number of MiB in 1\.\.9999999\n$/],

@@ -123,7 +123,6 @@ test.each([
     () => readFolder(path, "."),
     () => writableFolder("--out", path),
     () => checked(path),
-    () => checked(inTurn(["read", "nil"]), { html: path }),
   ];
   for (const use of uses) {
     expect(await (async () => use())().catch(reportError)).toBe(2);

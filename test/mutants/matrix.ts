@@ -85,7 +85,7 @@ export const matrix: { readonly [Check in CheckName]: Row<Check> } & Readonly<Re
       ),
     ),
     run: "-p raft --workload lin-kv",
-    fuzz: "-p raft --partitions 1",
+    fuzz: "-p raft --partitions 1 --mode time",
     except: inside,
   },
   staleReads: {

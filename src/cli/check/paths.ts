@@ -1,5 +1,5 @@
 /** Decides which histories `paxbench check` reads, and what it checks them for. */
-import { accessSync, constants, statSync } from "node:fs";
+import { accessSync, constants, existsSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 import type { Guarantee } from "../../check/check-history.ts";
 import { isolationLevels, transactionModels, type TransactionModel } from "../../check/serializability/models.ts";
@@ -115,13 +115,13 @@ const clock = (): number => performance.now();
 
 /** Fails before the work instead of after it. An existing file will be overwritten. */
 const mustBeWritable = (file: string): void => {
-  const stats = statSync(file, { throwIfNoEntry: false });
+  const target = existsSync(file) ? file : dirname(file);
   try {
-    accessSync(stats ? file : `${dirname(file)}/.`, constants.W_OK);
+    accessSync(target, constants.W_OK);
   } catch (error) {
     throw new UsageError(
       `--html ${file}: cannot write there (${causeOf(error)}); name a file in a folder that can be written`,
     );
   }
-  if (stats?.isDirectory()) throw new UsageError(`--html ${file}: is a folder; name a file`);
+  if (target === file && statSync(file).isDirectory()) throw new UsageError(`--html ${file}: is a folder; name a file`);
 };

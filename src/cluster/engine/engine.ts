@@ -310,7 +310,8 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
   }
 
   setTimer(timer: string, delay: Micros): void {
-    if (!(delay >= 0)) throw new RangeError(`setTimer(timer, delay): delay${mustBe("a time from 0 on, in µs", delay)}`);
+    if (!(delay >= 0))
+      throw new RangeError(`setTimer("${timer}", delay): delay${mustBe("a time from 0 on, in µs", delay)}`);
     this.#host.setTimer(this.#timerNumber(timer), Math.round(delay));
   }
 

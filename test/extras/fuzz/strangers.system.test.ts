@@ -99,7 +99,7 @@ describe("fuzz finds a protocol that", () => {
       "sets a timer of no number",
       { start: "effects.setTimer('tick', NaN);" },
       "invariants",
-      /^replica 0: RangeError: setTimer\("tick", NaN\)/,
+      /^replica 0: RangeError: setTimer\("tick", delay\).* but is NaN/,
     ],
     ["sets a timer it has not declared", { start: "effects.setTimer('tock', 1);" }, "invariants", /TypeError.*"tock"/],
     [
@@ -118,7 +118,7 @@ describe("fuzz finds a protocol that", () => {
       "sends to no replica",
       { onRequest: "effects.send(3, { type: 'tell', command: given });" },
       "invariants",
-      /RangeError.*replica 3.* 0 to 2 /,
+      /RangeError.*receiver.* 0\.\.2, but is 3 /,
     ],
     [
       "does things later",
