@@ -73,7 +73,9 @@ test("figures carry their values, and the page each protocol with its names in t
   expect(page).toContain('data-series="Protocol A" data-tip="throughput&#xA;12,345 ops/s"');
   expect(page).toMatch(/data-points="\[\[0,\d+,&quot;percentile 0\\n[\d.]+ ms&quot;\],/);
   expect(page).toContain('data-label="Protocol B ✗\u00a0ledger"');
-  expect(page).toContain('value="[&#34;Protocol B&#34;,&#34;Protocol B ✗\u00a0ledger&#34;]"');
+  // Both protocols send equally many messages, so they share that bar.
+  const labels = ["Protocol B", "Protocol A, Protocol B", "Protocol B ✗\u00a0ledger"];
+  expect(page).toContain(`value="${JSON.stringify(labels).replaceAll('"', "&#34;")}"`);
 });
 
 test("widths are those of the font", () => {
