@@ -14,6 +14,7 @@ import type { Attributes, Effects, Note, Outbox, Protocol, Replica } from "../..
 import type { RoutingHint, Status, Tagged } from "../../sdk/core/protocol.ts";
 import type { RangeId } from "../../sdk/core/ranges.ts";
 import type { ReadPath } from "../../sdk/core/read-kind.ts";
+import { idIn, setIn } from "./arguments.ts";
 import { Batch, type Arrival } from "./batch.ts";
 import { Contention } from "./contention.ts";
 import { isForwarding, readForwarded, writeForwarded } from "./frames.ts";
@@ -37,20 +38,6 @@ import { mustBe, writeMessage, writeRecord } from "../../sdk/core/bad-field.ts";
 
 /** The operation of a membership change, which leaves the state machine as it is. */
 const nothing: Operation = { type: "txn", operations: [] };
-
-/** Plug-ins are not type-checked, so these two validate the arguments of their effects. */
-const idIn = (call: string, command: Command): CommandId => {
-  const id = (command as Command | undefined)?.id;
-  if (typeof id === "number") return id;
-  throw new TypeError(`${call}: command${mustBe("a whole command, as onRequest gets it", command)}`);
-};
-
-const setIn = (to: ReplicaSet): ReplicaSet => {
-  if (typeof to === "number") return to;
-  throw new TypeError(
-    `broadcast(to, message): to${mustBe("a set of replicas, such as env.others or replicaSetOf makes", to)}`,
-  );
-};
 
 export class Engine implements Required<Effects<Tagged, Tagged, string>> {
   readonly ahead: Outbox<Tagged>;
