@@ -6,7 +6,6 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import type { Page } from "playwright-core";
 import { commandsOf, pageAt } from "../docs/markdown.ts";
-import { launchBrowser } from "../support/chromium.ts";
 import { codeBlocks } from "../support/code-blocks.ts";
 import { launcher } from "../support/command.ts";
 import { Service } from "../support/service.ts";
@@ -19,7 +18,8 @@ const runFrom = (guide: string, word: string, folder: string): void => {
 };
 
 const inBrowser = async (url: string, deviceScaleFactor: number, use: (page: Page) => Promise<unknown>) => {
-  const browser = await launchBrowser();
+  // A quick test reads the list of pictures, and Playwright takes a second to load.
+  const browser = await (await import("../support/chromium.ts")).launchBrowser();
   try {
     const page = await browser.newPage({ viewport: { width: 1366, height: 768 }, deviceScaleFactor });
     await page.goto(url);
