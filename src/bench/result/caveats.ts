@@ -313,7 +313,7 @@ export const splitNoteOn = (runs: readonly RunResult[]): string[] =>
 const faultsIn = ({ faults }: RunResult): string[] =>
   Object.entries(faults?.injected ?? {}).flatMap(([type, count]) => (count > 0 ? [type] : []));
 
-/** Of the faults of links, only a delay also affects the connections of clients. */
+/** These faults affect only the links between replicas. A delay also affects the connections of clients. */
 const sparingClients: readonly string[] = kindsThat(({ family }) => family === "link").filter(
   (kind) => kind !== "delay",
 );
