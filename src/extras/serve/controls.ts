@@ -6,6 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { capabilitiesOf } from "../../sdk/core/capabilities.ts";
 import { hasReplica, membersOf, replicaSetOf, second, type ReplicaId, type ReplicaSet } from "../../sdk/core/ids.ts";
 import type { Protocol } from "../../sdk/core/protocol.ts";
+import { kindsThat } from "../../cluster/faults/kinds.ts";
 import { missingQuorum } from "../../cluster/faults/quorums.ts";
 import { changesMembers, groupOfScope, isClusterWide, scopeOf, type Fault } from "../../cluster/faults/scenario.ts";
 import { healthy, type LinkCondition } from "../../cluster/network/condition.ts";
@@ -19,9 +20,10 @@ import type { Links } from "./gateway/links.ts";
 import type { LocalNodes } from "./local-nodes.ts";
 import { Refusal } from "./refusal.ts";
 
+/** The supervisor of the service's processes can do only these. */
 const ofProcesses = ["crash", "restart", "pause"] as const;
-const ofLinks = ["cut", "isolate", "only", "partition", "delay", "loss", "duplicate", "reorder", "heal"] as const;
-const ofMembers = ["members", "add", "remove", "replace"] as const;
+const ofLinks = kindsThat(({ family, hosts }) => family === "link" && hosts.includes("processes"));
+const ofMembers = kindsThat(({ family, hosts }) => family === "members" && hosts.includes("processes"));
 
 /** A replica that a signal has ended restarts after this many ms. */
 const restartDelay = 1000;
@@ -81,6 +83,7 @@ export class Controls {
     this.allowed = [
       ...ofProcesses.filter((type) => isLocal && (type !== "restart" || config.durability !== "none")),
       ...ofLinks.filter((type) => !excludes.some((excluded) => excluded === type)),
+      "heal",
       ...(capabilitiesOf(protocol).changesMembers ? ofMembers : []),
       ...(manager !== null && capabilitiesOf(manager).orders ? (["move"] as const) : []),
     ];
@@ -278,7 +281,7 @@ export class Controls {
     const why = capabilitiesOf(this.#protocol).fixedMembersReason;
     if (changesMembers(fault)) return `the members of ${title} do not change${why !== null ? `, because ${why}` : ""}`;
     if (fault.type === "move") return "that needs partitions, and a manager whose protocol orders commands";
-    if (ofLinks.some((type) => type === fault.type)) return `${title} is not made for that`;
+    if (ofLinks.includes(fault.type)) return `${title} is not made for that`;
     if (!ofProcesses.some((type) => type === fault.type)) return "a service cannot do that";
     return this.allowed.includes("crash") ? "no replica keeps a journal" : "this service has started no replica";
   }
