@@ -18,9 +18,6 @@ const [maxShare, negligibleCores] = [0.15, 0.03];
  */
 export const shortestCompilation: Micros = 4 * second;
 
-/** A warm-up that cannot watch the compiler lasts at least this long. docs/accuracy.md has the measurement. */
-export const usualCompilation: Micros = 8 * second;
-
 export const compilerRule = (isWarm: boolean): string =>
   `${isWarm ? "in processes that an earlier run has warmed up" : `after at least ${shortestCompilation / second} s`}, V8's background threads have used at most ${maxShare * 100} % of the run's CPU time in the last ${(intervalsOf(isWarm) * interval) / millisecond} ms`;
 

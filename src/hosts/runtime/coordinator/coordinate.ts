@@ -19,17 +19,9 @@ import type { GroupReport, Report } from "../node/reports.ts";
 import { groupsOf, type RunSettings } from "../node/settings.ts";
 import { nodeName, nodesIn } from "../nodes.ts";
 import type { Cluster, ClusterListener } from "./cluster.ts";
-import { compilerRule, shortestCompilation, ThreadMeter, usualCompilation, watchCompiler } from "./compiler-watch.ts";
+import { compilerRule, ThreadMeter } from "./compiler-watch.ts";
 import { GroupMonitor } from "./group-monitor.ts";
-import {
-  compileLimit,
-  drainLimit,
-  interruptedDrainLimit,
-  progressLimit,
-  slowWarmup,
-  startLimit,
-  stopLimit,
-} from "./limits.ts";
+import { drainLimit, interruptedDrainLimit, progressLimit, slowWarmup, startLimit, stopLimit } from "./limits.ts";
 import { LiveFaults } from "./live-faults.ts";
 import { Measurements } from "./measurements.ts";
 import { LiveOperator } from "./operator.ts";
@@ -37,6 +29,7 @@ import type { LostReplica, Progress, RunHooks, RunOutcome } from "./outcome.ts";
 import { Preparation } from "./preparation.ts";
 import { RunClock, type WindowUsage } from "./run-clock.ts";
 import { Waiter } from "./waiter.ts";
+import { warmUpEnd } from "./warm-up-end.ts";
 
 /** The hooks are called at this interval, in ms. */
 const progressInterval = 200;
@@ -217,23 +210,16 @@ class Coordinator implements ClusterListener {
     const lastPart = Math.min(warmup, afterSteady + (replicaCpu < 1 ? slowWarmup(isWarm) : 0));
     const began = this.#clock.now;
     const meter = untilSteady && shared === null ? ThreadMeter.of(this.#cluster.pids) : undefined;
-    const isCompiled = meter === undefined ? null : watchCompiler(began, meter.read, isWarm);
-    const isBlind = untilSteady === "jit" && meter !== undefined && !isWarm;
+    const end = warmUpEnd(untilSteady, isWarm, began, meter?.read);
     const isLevel = (): boolean => this.#transients.length === loads;
-    let hasCompiled = false;
-    const steady = (): boolean => {
-      const { now } = this.#clock;
-      if (isCompiled === null) return isLevel() && (!isBlind || now - began >= usualCompilation);
-      hasCompiled ||= isCompiled(now) && (isWarm || now - began >= shortestCompilation);
-      return untilSteady === "jit" ? hasCompiled : isLevel() && (hasCompiled || now - began >= compileLimit);
-    };
+    const steady = (): boolean => end.isReached(this.#clock.now, isLevel());
     const isCutShort = (): boolean => this.#cluster.isDone === true || this.#endedByBudget.has("warm-up");
     const mustEnd = (): boolean => isCutShort() || this.#isAborted();
     await this.#clock.run(phase.warmUp, () => steady() || mustEnd(), warmup - lastPart, meter);
     this.#setShare(replicaCpu);
     if (lastPart > 0) await this.#clock.run(phase.warmUp, mustEnd, lastPart);
     const took = untilSteady || isCutShort() ? this.#clock.now - began : warmup;
-    if (untilSteady === "jit" && hasCompiled) return { took, transient: took, rule: compilerRule(isWarm) };
+    if (untilSteady === "jit" && end.hasCompiled()) return { took, transient: took, rule: compilerRule(isWarm) };
     return { took, transient: isLevel() ? Math.max(...this.#transients) : null };
   }
 
