@@ -55,6 +55,8 @@ export abstract class EventReader<Client, Operation> {
   bytes = 0;
   /** The lines of the process that injects faults. */
   faults: FaultEvent[] = [];
+  /** This is true once a file was EDN or one of Jepsen's logs. */
+  isOfJepsen = false;
   protected readonly gaps: Gaps;
   /** Notes for the user about how the input was interpreted. */
   protected readonly remarks: Set<string>;
@@ -140,6 +142,7 @@ export abstract class EventReader<Client, Operation> {
       );
     } finally {
       if (count > 0) this.#forms.add(records.form);
+      this.isOfJepsen ||= records.isOfJepsen;
     }
   }
 

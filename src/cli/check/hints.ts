@@ -44,7 +44,7 @@ export function hintOn({ witness }: Pick<HistoryVerdict, "witness">, reading: Re
     const text = JSON.stringify(initial);
     return `${text} is seen before it is written. If an absent key reads as that, say so: --initial ${initial === "0" ? `'${text}'` : text}`;
   }
-  const aboutNil = request.nil === undefined && /EDN|Jepsen/.test(reader.form) ? nilHint(shown) : null;
+  const aboutNil = request.nil === undefined && reader.isOfJepsen ? nilHint(shown) : null;
   if (aboutNil !== null && helps(withoutNilReads)) return aboutNil;
   return reader.hasLists && operations.every(isOnLists)
     ? "These transactions append to lists. --model list-append names the anomaly, and with --html draws its cycle."

@@ -68,6 +68,10 @@ export class Records implements Iterable<Fields> {
     return this.#otherList === undefined ? form : `${form}, without the list ${excerpt(this.#otherList)}`;
   }
 
+  get isOfJepsen(): boolean {
+    return this.#notation.isEdn || this.#isLog;
+  }
+
   /** Adds to the refusal of a record what only its surroundings show. */
   explained(refusal: string): string {
     // No flag could help with this, so the refusal must not suggest one.
