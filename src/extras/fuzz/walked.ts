@@ -71,28 +71,22 @@ export const shortWalksPerSeed = 200;
 const repeated = (kind: Kind, times: number): Kind[] => Array.from({ length: times }, () => kind);
 
 /** Returns the kinds of a seed's walks. They run from the last to the first, because the last ones finish sooner. */
-export const kindsOf = ({ protocol }: Subject, limits: CaseLimits): Kind[] =>
-  limits.mode === "short"
-    ? repeated(inTurns, shortWalksPerSeed / (hasPartitions(limits) || hasTransactions(limits) ? 20 : 1))
-    : hasPartitions(limits)
-      ? repeated(withMoves, 2)
-      : hasTransactions(limits)
-        ? [long, inActs, inEpisodes]
-        : (limits.traitors ?? 0) !== 0
-          ? [
-              long,
-              inEpisodes,
-              inActs,
-              ...repeated(inRaces, capabilitiesOf(protocol).multicast ? 1 : 0),
-              ...repeated(withTwins, 4),
-            ]
-          : [
-              ...repeated(long, 3),
-              ...repeated(inActs, 4),
-              ...repeated(relay, 4),
-              ...repeated(inEpisodes, 3),
-              ...repeated(inRaces, capabilitiesOf(protocol).multicast ? 3 : 0),
-            ];
+export const kindsOf = ({ protocol }: Subject, limits: CaseLimits): Kind[] => {
+  if (limits.mode === "short")
+    return repeated(inTurns, shortWalksPerSeed / (hasPartitions(limits) || hasTransactions(limits) ? 20 : 1));
+  if (hasPartitions(limits)) return repeated(withMoves, 2);
+  if (hasTransactions(limits)) return [long, inActs, inEpisodes];
+  const { multicast } = capabilitiesOf(protocol);
+  if ((limits.traitors ?? 0) !== 0)
+    return [long, inEpisodes, inActs, ...repeated(inRaces, multicast ? 1 : 0), ...repeated(withTwins, 4)];
+  return [
+    ...repeated(long, 3),
+    ...repeated(inActs, 4),
+    ...repeated(relay, 4),
+    ...repeated(inEpisodes, 3),
+    ...repeated(inRaces, multicast ? 3 : 0),
+  ];
+};
 
 /** Runs the seed's walks until one has a finding. `onWalk` is called before each. */
 export const walkSeed = (subject: Subject, seed: number, limits: CaseLimits, onWalk = (): void => {}): CaseOutcome => {
