@@ -70,9 +70,9 @@ const reasonOf = (check: CheckName, run: RunResult) => {
   if (!simulated && ofSimulator.includes(check)) return missing("needs --transport sim");
   if (lost) return missing("acknowledged writes were lost before");
   if (check === "converged" || check === "durable") return missing(unfinished(run));
+  if (check === "agreement") return cannot("no decisions reported");
   // A check for which this file has no reason must not pass for one that does not apply.
-  if (!inside.includes(check) && !ofOrder.includes(check)) return missing("not decided");
-  if (check !== "leaders") return cannot("no decisions reported");
+  if (check !== "leaders") return missing("not decided");
   // In these two cases the result does not show whether the protocol has a leader, so the reason must suit both kinds.
   if (run.completed === 0) return missing("no reply in the measured time");
   if (!simulated && run.machine === null) return missing("any election was before this run");

@@ -17,6 +17,7 @@ const warning = (rule: "history" | "lagging"): Partial<RunResult> => ({ warnings
 test.each<readonly [string, string, Partial<RunResult>, readonly string[]]>([
   ["no history was asked for", "linearizable", {}, ["? linearizable: needs --history"]],
   ["a history was too hard", "linearizable", warning("history"), ["? linearizable: not decided"]],
+  ["a protocol that never calls commit", "agreement", {}, ["– agreement: no decisions reported"]],
   ["a check without a reason of its own", "newer", {}, ["? newer: not decided"]],
   ["a yardstick", "ledger leaders", {}, ["– ledger: no order promised", "– leaders: no leader"]],
   ["real time", "invariants", { simulated: false }, ["? invariants: needs --transport sim"]],
