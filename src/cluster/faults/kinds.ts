@@ -28,6 +28,7 @@ const withLinks = [...ours, "exec"] as const;
 const all = [...withLinks, "external"] as const;
 const killable = ["processes", "external", "exec"] as const;
 
+/** Refusals and the service's API list the kinds in this order. */
 const table = {
   crash: { family: "crash", hosts: killable, field: "replica", inWarmup: true, needsRunning: true },
   crashBeforeSync: { family: "crash", hosts: [], field: "replica", isBare: true },
