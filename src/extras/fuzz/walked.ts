@@ -177,9 +177,19 @@ export const walkOnce = (
   return runWalk(subject, given, (walk) => {
     const traitors = traitorsOfWalk(walk, forTraitors, limits);
     const own = withExtras(steps(walk, random, given, traitors[0]!), walk, forExtras, kind === long);
-    return withTraitors(withHints(own, walk, forHints), walk, forTraitors, traitors);
+    const all = withTraitors(withHints(own, walk, forHints), walk, forTraitors, traitors);
+    return walk.excludes.includes("clock") ? withoutJumps(all, walk) : all;
   });
 };
+
+/** A timer that is not due makes its clock jump. That can also happen to one that was due, if a hint in between has set it again. */
+function* withoutJumps(steps: Iterable<Step>, walk: Walk): Generator<Step> {
+  for (const step of steps) {
+    const time = step.type === "timer" ? walk.nodes[step.replica]!.wait : 0;
+    if (time > 0 && time < Infinity) yield { type: "wait", time };
+    yield step;
+  }
+}
 
 function* anySteps(walk: Walk, random: Random): Generator<Step> {
   const draw = new Draw(walk, random, walk.excludes);

@@ -87,6 +87,29 @@ sampled(test, ["raft", "multipaxos", "omnipaxos"], raftAndEPaxos)(
   },
 );
 
+test("no clock jumps if a protocol excludes that, even if a hint sets a timer again", simulation, () => {
+  let latest = 0;
+  const strict = changed(synod, {
+    excludes: ["clock"],
+    create(env, effects, options) {
+      const replica = synod.protocol.create(env, effects, options);
+      latest = env.now;
+      const onTimer = (timer) => ((latest = env.now), replica.onTimer(timer));
+      const onMessage = (from, message) => {
+        if (env.now < latest) throw new Error("this clock is behind another");
+        replica.onMessage(from, message);
+      };
+      return {
+        ...replica,
+        onTimer,
+        onMessage,
+        onPeerDown: () => effects.setTimer(synod.protocol.timers[0], 9_000_000),
+      };
+    },
+  });
+  for (const seed of [1, 2, 3, 4, 5]) expect(walkSeed(strict, seed, short).findings).toEqual([]);
+});
+
 describe("a protocol that does not store its promises", simulation, () => {
   const forgetful = changed(synod, {
     create(env, effects, options) {
