@@ -33,6 +33,11 @@ export const step = z.discriminatedUnion("type", [
   kind("change", { replica: whole, members: z.array(whole).min(1).readonly() }),
   /** The node's next timer fires. If it is not due, the node's clock jumps ahead. */
   kind("timer", { replica: whole }),
+  /**
+   * Time passes on all clocks, while up to `count` of the node's timers fire. This ends with the first that writes a record, or that
+   * sends more than `heartbeats` messages.
+   */
+  kind("ticks", { replica: whole, count: whole.max(maxRounds), heartbeats: whole }),
   /** This many more records of its journal become durable. */
   kind("sync", { replica: whole, records: whole }),
   /**

@@ -5,11 +5,12 @@
  *
  * The rules know no protocol. They see only that a replica sends a message, writes a record, decides, or becomes the leader.
  */
-import { hasReplica, majorityOf, membersOf, second, type ReplicaId } from "../../sdk/core/ids.ts";
+import { hasReplica, majorityOf, membersOf, type ReplicaId } from "../../sdk/core/ids.ts";
 import { shuffled, type Random } from "../../sdk/core/random.ts";
 import { nextMembers } from "./other-members.ts";
 import { indexOnLink, requestOf } from "./rounds.ts";
 import type { Step } from "./step.ts";
+import { Timeouts } from "./timeouts.ts";
 import { quorumOf } from "./tolerance.ts";
 import type { Flight, Walk } from "./walk.ts";
 
@@ -36,6 +37,7 @@ interface Exchange {
 export class Turns {
   readonly #walk: Walk;
   readonly #random: Random;
+  readonly #timeouts: Timeouts;
   /** Each walk draws its own probabilities, and many are 0, because one kind of fault often undoes the effect of another. */
   #rates = calm;
   #requests = 0;
@@ -46,6 +48,7 @@ export class Turns {
   constructor(walk: Walk, random: Random) {
     this.#walk = walk;
     this.#random = random;
+    this.#timeouts = new Timeouts(walk, random);
   }
 
   *steps(): Generator<Step> {
@@ -82,7 +85,7 @@ export class Turns {
     else {
       const asks = this.#is(0.85);
       if (asks) yield requestOf(walk, this.#random, this.#requests++ % walk.clients.length, actor);
-      if (!asks || this.#is(0.2)) yield* this.#timeout(actor);
+      if (!asks || this.#is(0.2)) yield* this.#timeouts.of(actor);
     }
     yield* this.#exchange({
       reach,
@@ -141,7 +144,7 @@ export class Turns {
       const flight = straggler ?? this.#pick(fresh, reach, reach);
       if (flight === undefined) {
         if (exchange.timeouts-- === 0) return;
-        yield* this.#timeout(actor);
+        yield* this.#timeouts.of(actor);
         continue;
       }
       const { written, decisions } = walk;
@@ -181,18 +184,6 @@ export class Turns {
     if (others.length === 0 || reach.length === 1) return;
     reach[1 + this.#random.below(reach.length - 1)] = this.#of(others);
     for (const flight of flights.slice(0, -replies)) if (flight.waitsUntil === fresh) flight.waitsUntil = late;
-  }
-
-  /**
-   * Lets time pass for all replicas until a timer of this one is due, so no clock is wrong. Protocols without elections tick often
-   * and read the clock to see what is overdue, so for them at least a second passes.
-   */
-  *#timeout(replica: ReplicaId): Generator<Step> {
-    const { wait } = this.#walk.nodes[replica]!;
-    if (wait === Infinity) return;
-    const time = this.#walk.elected.length === 0 ? Math.max(wait, second) : wait;
-    if (time > 0) yield { type: "wait", time };
-    yield { type: "timer", replica };
   }
 
   /** Draws one of the messages of that age between these replicas. With null, it may be from any replica. */

@@ -176,6 +176,8 @@ export class Walk {
         );
       case "timer":
         return this.#fire(step.replica);
+      case "ticks":
+        return this.#tick(step);
       case "sync":
         return this.#sync(step.replica, step.records);
       case "crash":
@@ -331,6 +333,18 @@ export class Walk {
     // Leases rely on clocks, so time passes for all nodes instead of one clock jumping.
     if (this.settings.readBy === "lease") this.now += wait;
     this.nodes[id]!.fire();
+    return true;
+  }
+
+  #tick({ replica, count, heartbeats }: Extract<Step, { type: "ticks" }>): boolean {
+    const node = this.nodes[replica];
+    if (node === undefined || node.wait === Infinity) return false;
+    for (let left = count; left > 0 && node.wait < Infinity && this.violation === undefined; left--) {
+      const { sent, written } = this;
+      this.now += node.wait;
+      node.fire();
+      if (this.written > written || this.sent - sent > heartbeats) break;
+    }
     return true;
   }
 
