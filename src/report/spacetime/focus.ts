@@ -30,9 +30,11 @@ function violationIn(run: TracedRun) {
   return { events, sent, conflicting: conflictingIn(events, sent) };
 }
 
-/** Returns the indexes of the event that the checker refused, and of those that it contradicts. */
-export const conflictingOf = (run: TracedRun): number[] =>
-  violationIn(run)?.conflicting.map(({ index }) => index) ?? [];
+/** Returns the indexes of the events that contradict each other. Beside a failed assertion, a diagram only guesses such an event. */
+export function conflictingOf(run: TracedRun): number[] {
+  const conflicting = violationIn(run)?.conflicting ?? [];
+  return conflicting.some(({ type }) => type === "violated") ? [] : conflicting.map(({ index }) => index);
+}
 
 export function focusOf(run: TracedRun): Focus | null {
   const violation = violationIn(run);

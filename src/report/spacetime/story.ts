@@ -1,6 +1,7 @@
 /** Tells a short run that ends in a violation as a numbered list of steps, in the way that a textbook gives a counterexample. */
 import { type Fault, isTreachery } from "../../cluster/faults/scenario.ts";
 import type { TracedRun, TraceEvent } from "../../hosts/sim/trace.ts";
+import { distinct, plural } from "../../sdk/core/lists.ts";
 import { faultInWords } from "../faults.ts";
 import { conflictingOf } from "./focus.ts";
 import { messageText } from "./labels.ts";
@@ -14,9 +15,13 @@ interface Drawn {
   readonly readBy?: string | undefined;
 }
 
+type Timer = Extract<TraceEvent, { type: "timer" }>;
+
 /** An input or an action of the operator, and what a replica did in response. */
 interface Step {
-  readonly input: string;
+  input: string;
+  /** The timers of one replica that fired in a row, as long as none had an effect. */
+  readonly timers: Timer[];
   readonly effects: string[];
   readonly sent: Set<string>;
   /** A first start, or news of a link, is listed only if something follows from it. */
@@ -32,7 +37,7 @@ export function storyOf(run: TracedRun, { options = {}, readBy = "log" }: Drawn)
   if (readBy !== "log") settings.push(`${readBy} reads`);
   const culprits = steps.flatMap(({ isConflicting }, at) => (isConflicting ? at + 1 : []));
   return [
-    ...(settings.length === 0 ? [] : [`With ${settings.join(", ")}:`]),
+    `With ${[plural(run.replicas, "replica"), ...settings].join(", ")}:`,
     ...steps.flatMap(({ input, sent, effects }, at) => [
       `${String(at + 1).padStart(2)}. ${input}${sent.size > 0 ? `; it sends ${[...sent].join(", ")}` : ""}`,
       ...effects.map((effect) => `      It ${effect}.`),
@@ -49,19 +54,28 @@ function stepsIn(run: TracedRun): Step[] {
   const delivered = new Set(events.flatMap((event) => (event.type === "delivered" ? event.message : [])));
   const showsReplies = (events.at(-1)?.lane ?? 0) >= run.replicas;
   const steps: Step[] = [];
-  const crashed = new Set<number>();
+  const [crashed, arrived] = [new Set<number>(), new Set<number>()];
   let isStart = false;
   for (const [index, event] of events.entries()) {
     if (event.lane >= run.replicas) continue;
     if (event.type === "crashed") crashed.add(event.lane);
-    const input = inputText(event, events[index + 1], run, crashed);
-    if (input !== null) {
-      isStart = event.type === "started";
-      const matters = isStart ? crashed.has(event.lane) : event.type !== "link";
-      steps.push({ input, effects: [], sent: new Set(), matters, isConflicting: false });
+    const previous = steps.at(-1);
+    if (event.type === "timer" && previous?.timers[0]?.lane === event.lane && previous.effects.length === 0) {
+      previous.timers.push(event);
+      previous.input = timeoutText(previous.timers);
       continue;
     }
-    const step = steps.at(-1)!;
+    const isAgain = event.type === "delivered" ? arrived.has(event.message) : crashed.has(event.lane);
+    if (event.type === "delivered") arrived.add(event.message);
+    const input = inputText(index, run, isAgain);
+    if (input !== null) {
+      isStart = event.type === "started";
+      const matters = isStart ? isAgain : event.type !== "link";
+      const timers = event.type === "timer" ? [event] : [];
+      steps.push({ input, timers, effects: [], sent: new Set(), matters, isConflicting: false });
+      continue;
+    }
+    const step = previous!;
     const isConflicting = conflicting.includes(index);
     step.isConflicting ||= isConflicting;
     if (event.type === "sent" && event.to < run.replicas) {
@@ -79,26 +93,22 @@ function stepsIn(run: TracedRun): Step[] {
   return steps.filter(({ matters }) => matters);
 }
 
-/** Returns null for an event that begins no step. */
-function inputText(
-  event: TraceEvent,
-  next: TraceEvent | undefined,
-  run: TracedRun,
-  crashed: ReadonlySet<number>,
-): string | null {
+/** Returns null for an event that begins no step. `isAgain` is true for a restart, and for a message that has arrived before. */
+function inputText(index: number, run: TracedRun, isAgain: boolean): string | null {
+  const event = run.events[index]!;
   const replica = `replica ${event.lane}`;
   switch (event.type) {
     case "delivered": {
       const { lane, name, content } = run.events[event.message] as Extract<TraceEvent, { type: "sent" }>;
       if (lane >= run.replicas) return `${replica} gets from client ${lane - run.replicas}: request ${content}`;
-      return `${replica} gets from replica ${lane}: ${messageText(name, content)}`;
+      return `${replica} gets ${isAgain ? "a duplicate " : ""}from replica ${lane}: ${messageText(name, content)}`;
     }
     case "timer":
-      return `${replica} times out (timer "${event.name}")`;
+      return timeoutText([event]);
     case "crashed":
       return `${replica} crashes${event.lost === 0 ? "" : ", and loses the records that were not durable"}`;
     case "started":
-      return `${replica} ${crashed.has(event.lane) ? "restarts" : "starts"}`;
+      return `${replica} ${isAgain ? "restarts" : "starts"}`;
     case "synced":
       return `${replica} syncs its journal`;
     case "link":
@@ -106,10 +116,15 @@ function inputText(
     case "peerDown":
       return `${replica} is told that replica ${event.peer} is down`;
     case "fault":
-      return faultText(event.fault, next);
+      return faultText(event.fault, run.events[index + 1]);
     default:
       return null;
   }
+}
+
+function timeoutText(timers: readonly Timer[]): string {
+  const names = distinct(timers.map(({ name }) => `timer "${name}"`)).join(", ");
+  return `replica ${timers[0]!.lane} times out ${timers.length > 1 ? `${timers.length} times ` : ""}(${names})`;
 }
 
 /** A trace does not say which replica the operator has asked, but the `next` event is that replica's if it has reacted. */
