@@ -209,12 +209,12 @@ export const raft: readonly Mutant[] = [
       },
     ],
     caughtBy: order,
-    bound: null,
+    bound: 300,
+    limits: { mode: "short" },
     schedule: {
       file: "test/protocols/raft/replication.test.ts",
       test: "acknowledgements of an older term do not count",
     },
-    why: "an answer must be late by two changes of leader, and then be the one that was missing",
   },
   {
     id: "R-24",

@@ -148,6 +148,8 @@ export const showFuzzList = (command: Command, { results }: FuzzResults, isInter
   if (failed.length > 0) command.log(failure(`failed: ${failed.join(", ")}`));
   else if (isInterrupted) command.log(`- interrupted at ${results.at(-1)!.protocol}`);
   else if (open.length > 0) command.log(`? not decided: ${open.join(", ")}`);
+  else if (results.some(({ remarks }) => lacksEvidence(remarks)))
+    command.log("! no violation found, but see the warnings above");
   else command.log(`${prose(noProof)}\n✓ no violation found in ${results.length} protocols`);
   process.exitCode = exitCodeOf(failed.length > 0, isInterrupted, open.length > 0);
 };
@@ -155,10 +157,13 @@ export const showFuzzList = (command: Command, { results }: FuzzResults, isInter
 const exitCodeOf = (hasFailed: boolean, isInterrupted: boolean, isUndecided: boolean): number =>
   hasFailed ? violationFound : isInterrupted ? interrupted : isUndecided ? undecided : 0;
 
+/** The remarks of short walks and of `exec:` nodes, which have no mode, say that too little was checked. The others say that progress was slow. */
+const lacksEvidence = (remarks: FuzzResult["remarks"]): boolean =>
+  remarks.some(({ mode }) => mode === "" || mode === "short");
+
 /** A fix usually changes the run, but so may a change that only hides the bug. Only the same run earns a ✓. */
 const nothingFound = ({ replayed, remarks }: FuzzResult): string => {
-  // Only runs of `exec:` nodes have no mode. Their remarks say that evidence is missing, and the others that progress was slow.
-  if (remarks.some(({ mode }) => mode === "")) return "! no violation found, but see the warnings below";
+  if (lacksEvidence(remarks)) return "! no violation found, but see the warnings below";
   if (replayed === undefined || replayed.followed === true) return "✓ no violation found";
   const doubt =
     replayed.followed === false

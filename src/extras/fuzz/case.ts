@@ -21,7 +21,7 @@ import type { TransactionTimes } from "./transactions.ts";
 export const modes = ["time", "steps"] as const;
 /** Only some seeds run in these, which simulate time too: see narrow.ts, steady.ts and gateways/case.ts. */
 const occasionalModes = ["narrow", "progress", "gateways"] as const;
-/** The mode `short` has many short walks from a fresh cluster: see walk/turns.ts. */
+/** The mode `short` has many short walks from a fresh cluster: see walk/short-walk.ts. */
 export const allModes = [...modes, "short", ...occasionalModes] as const;
 export type Mode = (typeof allModes)[number];
 

@@ -59,6 +59,8 @@ export interface CaseOutcome {
   readonly reached: ReadonlyMap<string, number>;
   /** The number of walks in the mode `short`. */
   readonly shortWalks?: number;
+  /** This is true for a walk in which no command was decided, and no request got a reply. */
+  readonly isIdle?: boolean;
   /** This is set in the modes `steps` and `short`. */
   readonly walk?: WalkCase;
 }

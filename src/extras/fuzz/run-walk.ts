@@ -83,6 +83,7 @@ export const runWalk = (
     faults: countsOf(steps),
     excluded: {},
     undecided,
+    isIdle: walk.decisions === 0 && history.operations.every(({ returned }) => returned === Infinity),
     walk: { ...given, steps },
   };
 };

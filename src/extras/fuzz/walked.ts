@@ -10,6 +10,7 @@ import { moves } from "../walk/moves.ts";
 import { races } from "../walk/races.ts";
 import { Relay } from "../walk/relay.ts";
 import type { Step } from "../walk/step.ts";
+import { Terms } from "../walk/terms.ts";
 import { outlastsLoss } from "../walk/tolerance.ts";
 import { Turns } from "../walk/turns.ts";
 import { twins } from "../walk/twins.ts";
@@ -19,7 +20,7 @@ import { sparesOf } from "./changes.ts";
 import { conditionsOf, type Variety } from "./conditions.ts";
 import { withExtras, withHints } from "./extras.ts";
 import { hasPartitions, placementOf, withPartitions } from "./partitions.ts";
-import type { CaseOutcome, Subject } from "./run-case.ts";
+import type { CaseOutcome, Finding, Subject } from "./run-case.ts";
 import { runWalk } from "./run-walk.ts";
 import type { WalkCase } from "./schema.ts";
 import { serviceConditionsOf } from "./service-load.ts";
@@ -65,6 +66,8 @@ const inTurns: Kind = {
   variety: { options: 0.4, tries: 0, largerQuorums: 0.3, mix: 0.03, usualReads: 0.6 },
 };
 
+const inTerms: Kind = { ...inTurns, steps: (walk, random) => new Terms(walk, random).steps() };
+
 /** The number of a seed's walks in the mode `short`. With partitions or transactions it has a twentieth of them. */
 export const shortWalksPerSeed = 200;
 
@@ -72,8 +75,10 @@ const repeated = (kind: Kind, times: number): Kind[] => Array.from({ length: tim
 
 /** Returns the kinds of a seed's walks. They run from the last to the first, because the last ones finish sooner. */
 export const kindsOf = ({ protocol }: Subject, limits: CaseLimits): Kind[] => {
-  if (limits.mode === "short")
-    return repeated(inTurns, shortWalksPerSeed / (hasPartitions(limits) || hasTransactions(limits) ? 20 : 1));
+  if (limits.mode === "short") {
+    const tenth = shortWalksPerSeed / (hasPartitions(limits) || hasTransactions(limits) ? 20 : 1) / 10;
+    return [...repeated(inTerms, tenth), ...repeated(inTurns, 9 * tenth)];
+  }
   if (hasPartitions(limits)) return repeated(withMoves, 2);
   if (hasTransactions(limits)) return [long, inActs, inEpisodes];
   const { multicast } = capabilitiesOf(protocol);
@@ -110,7 +115,14 @@ export const walkSeed = (subject: Subject, seed: number, limits: CaseLimits, onW
     faults,
     reached,
     shortWalks: limits.mode === "short" ? outcomes.length : 0,
+    // Short walks do not check liveness, so a protocol that does nothing would pass them. A few walks may be idle by chance.
+    remarks: outcomes.length === shortWalksPerSeed && outcomes.every(({ isIdle }) => isIdle) ? [nothingChecked] : [],
   };
+};
+
+const nothingChecked: Finding = {
+  kind: "liveness",
+  detail: `${shortWalksPerSeed} short walks in a row had no decision and no reply, so there was nothing to check`,
 };
 
 const sumOf = (outcomes: readonly CaseOutcome[], name: "commands" | "undecided"): number =>
@@ -124,7 +136,7 @@ export const walkOnce = (
   limits: CaseLimits,
   kind = kindsOf(subject, limits)[nth]!,
 ): CaseOutcome => {
-  const isShort = kind === inTurns;
+  const isShort = limits.mode === "short";
   const streamFor = (purpose: string): Random => createRandom(seed, `${isShort ? "short " : ""}walk ${nth}${purpose}`);
   const random = streamFor("");
   // A short walk usually has the smallest cluster, and neither spares nor the service.
@@ -132,7 +144,8 @@ export const walkOnce = (
   const { steps, variety, isLarge = false } = kind;
   const drawn = sizeOf(random, limits.sizes);
   // Five is the fewest at which a minority has a leader and a follower, or can count a vote twice and win.
-  const smallest = limits.sizes?.find((size) => size >= 3) ?? 3;
+  const needed = kind === inTerms ? 5 : 3;
+  const smallest = limits.sizes?.find((size) => size >= needed) ?? needed;
   const preferred = isLarge ? [3, 5, 5, drawn][random.below(4)]! : isPlain ? smallest : drawn;
   const members = limits.replicas ?? (limits.sizes?.includes(preferred) === false ? drawn : preferred);
   const forSpares = streamFor(" members");

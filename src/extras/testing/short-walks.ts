@@ -16,12 +16,14 @@ export const shortWalksCase = (
   subject: Subject,
   seeds: number,
   typed: Parameters<typeof replayOf>[0],
+  onRemark: (remark: string) => void,
 ): ConformanceCase => {
   const name = `${plural(seeds * shortWalksPerSeed, "short walk")} from a fresh cluster`;
   const limits = { ...limitsFor(subject.protocol, subject.options), mode: "short" } as const;
   const run = async (): Promise<void> => {
     for (let seed = 1; seed <= seeds; seed++) {
-      const { findings, walk: whole } = walkSeed(subject, seed, limits);
+      const { findings, walk: whole, remarks = [] } = walkSeed(subject, seed, limits);
+      for (const { detail } of remarks) onRemark(detail);
       if (findings[0] === undefined) continue;
       const { walk, finding } = shrinkWalk(subject, whole!, findings[0]);
       const trace = new Trace(subject.protocol, walk.replicas);

@@ -339,7 +339,7 @@ const fuzzCases = (
       accepts(protocol, options, sizes[0]!, kind),
   );
   return [
-    shortWalksCase(subject, 2 * seeds, typed),
+    shortWalksCase(subject, 2 * seeds, typed, onRemark),
     caseFor("random faults", seeds, "log"),
     ...kinds.map((kind) => caseFor(`${kind} reads under faults`, Math.ceil(seeds / kinds.length), kind)),
     caseFor("faults on narrow links", Math.ceil(seeds / 10), "log", "narrow"),

@@ -5,6 +5,7 @@ import { shrinkWalk } from "../../../src/extras/fuzz/shrink-walk.ts";
 import { limitsFor } from "../../../src/extras/fuzz/sizes.ts";
 import { limitsOf } from "../../../src/extras/fuzz/task.ts";
 import { walkOnce, walkSeed } from "../../../src/extras/fuzz/walked.ts";
+import { shortWalksCase } from "../../../src/extras/testing/short-walks.ts";
 import { Trace } from "../../../src/hosts/sim/trace.ts";
 import { storyOf } from "../../../src/report/spacetime/story.ts";
 import { loadSubject } from "../../mutants/hunter.ts";
@@ -76,16 +77,87 @@ test(
   },
 );
 
+const leadersIn = (subject, { walk }) =>
+  traceOf(subject, walk).events.flatMap(({ note, lane }) => (note === "leader" ? lane : []));
+
 sampled(test, ["raft", "multipaxos", "omnipaxos"], raftAndEPaxos)(
   "in %s, two replicas lead in at least a third of the walks",
   simulation,
   async (protocol) => {
     const subject = await loadSubject({ protocol });
-    const leadersOf = ({ walk }) =>
-      new Set(traceOf(subject, walk).events.flatMap(({ note, lane }) => (note === "leader" ? lane : [])));
-    expect(walksOf(subject, 90).filter((each) => leadersOf(each).size > 1).length).toBeGreaterThanOrEqual(30);
+    expect(
+      walksOf(subject, 90).filter((each) => new Set(leadersIn(subject, each)).size > 1).length,
+    ).toBeGreaterThanOrEqual(30);
   },
 );
+
+test("in a tenth of the walks, there are usually five replicas, and a deposed leader returns", simulation, async () => {
+  const raft = await loadSubject({ protocol: "raft" });
+  const returns = (leaders) => leaders.some((leader, at) => leader === leaders[at - 2] && leader !== leaders[at - 1]);
+  const found = walksOf(raft, 20).filter((each) => each.walk.replicas === 5 && returns(leadersIn(raft, each)));
+  expect(found.length).toBeGreaterThanOrEqual(10);
+});
+
+/** These replicas decide nothing. Each declares itself the leader of the same term after so many ticks, which is a violation. */
+const ticking = (timeout: number, sendsHeartbeats = false) =>
+  changed(synod, {
+    create(env, effects, options) {
+      const [timer] = synod.protocol.timers;
+      const start = () => effects.setTimer(timer, 10_000);
+      let ticks = 0;
+      const onTimer = () => {
+        start();
+        if (sendsHeartbeats) effects.broadcast(env.others, { type: "prepare", slot: 0, ballot: 1 });
+        if (++ticks !== timeout) return;
+        effects.persist({ type: "promised", slot: 0, ballot: 1 });
+        effects.note("leader", 1);
+      };
+      return { ...synod.protocol.create(env, effects, options), start, onTimer, onRequest() {}, onMessage() {} };
+    },
+  });
+
+test.each([
+  [150, false],
+  [30, true],
+])("a timeout of %i ticks is reached, and told as one step; with heartbeats: %s", (timeout, sendsHeartbeats) => {
+  const subject = ticking(timeout, sendsHeartbeats);
+  const { walk, findings } = walkSeed(subject, 1, short);
+  expect(findings).toMatchObject([{ kind: "leaders" }]);
+  const shrunk = shrinkWalk(subject, walk, findings[0]).walk;
+  expect(storyOf(traceOf(subject, shrunk), shrunk).filter((line) => /^ ?\d+\. /.test(line))).toEqual(
+    Array(2).fill(expect.stringContaining(`times out ${timeout} times`)),
+  );
+});
+
+test("walks in which nothing is decided get a warning", simulation, async () => {
+  expect(walkSeed(ticking(Infinity), 1, short)).toMatchObject({ findings: [], remarks: [{ kind: "liveness" }] });
+  const remarks = [];
+  await shortWalksCase(ticking(Infinity), 1, {}, (remark) => remarks.push(remark)).run();
+  expect(remarks).toHaveLength(1);
+  for (const subject of [synod, await loadSubject({ protocol: "abd" })])
+    expect(walkSeed(subject, 1, short).remarks).toEqual([]);
+});
+
+test("a story marks a duplicate, and does not say that an exception contradicts a decision", simulation, () => {
+  const touchy = changed(synod, {
+    create(env, effects, options) {
+      const replica = synod.protocol.create(env, effects, options);
+      const seen = new Set();
+      const onMessage = (from, message) => {
+        if (message.type === "decided" && seen.size === seen.add(`${from} ${message.slot}`).size)
+          throw new Error("twice");
+        replica.onMessage(from, message);
+      };
+      return { ...replica, onMessage };
+    },
+  });
+  const stories = walksOf(touchy, 200)
+    .filter(({ findings }) => findings.length > 0)
+    .map(({ walk }) => storyOf(traceOf(touchy, walk), walk).join("\n"))
+    .join("\n");
+  expect(stories).toMatch(/gets a duplicate from replica \d: decided .*\n +It fails in this step/);
+  expect(stories).not.toContain("contradict");
+});
 
 test("no clock jumps if a protocol excludes that, even if a hint sets a timer again", simulation, () => {
   let latest = 0;
@@ -126,7 +198,10 @@ describe("a protocol that does not store its promises", simulation, () => {
       .find(({ findings }) => findings.length > 0);
     const shrunk = shrinkWalk(forgetful, walk, findings[0]);
     const story = storyOf(traceOf(forgetful, shrunk.walk), shrunk.walk);
-    const steps = story.join("\n").split(/^(?= ?\d+\. )/m);
+    const steps = story
+      .slice(1)
+      .join("\n")
+      .split(/^(?= ?\d+\. )/m);
     expect(steps.length).toBeLessThanOrEqual(25);
     expect(steps.some((step) => step.includes("restarts"))).toBe(true);
     const numbers = /^Steps (\d+) and (\d+) /.exec(story.at(-2)).slice(1);
