@@ -61,6 +61,8 @@ export interface CaseOutcome {
   readonly shortWalks?: number;
   /** This is true for a walk in which no command was decided, and no request got a reply. */
   readonly isIdle?: boolean;
+  /** The number of different replicas that were elected in a walk. */
+  readonly leaders?: number;
   /** This is set in the modes `steps` and `short`. */
   readonly walk?: WalkCase;
 }

@@ -84,6 +84,7 @@ export const runWalk = (
     excluded: {},
     undecided,
     isIdle: walk.decisions === 0 && history.operations.every(({ returned }) => returned === Infinity),
+    leaders: new Set(walk.elected).size,
     walk: { ...given, steps },
   };
 };

@@ -115,14 +115,19 @@ export const walkSeed = (subject: Subject, seed: number, limits: CaseLimits, onW
     faults,
     reached,
     shortWalks: limits.mode === "short" ? outcomes.length : 0,
-    // Short walks do not check liveness, so a protocol that does nothing would pass them. A few walks may be idle by chance.
-    remarks: outcomes.length === shortWalksPerSeed && outcomes.every(({ isIdle }) => isIdle) ? [nothingChecked] : [],
+    // The few walks with partitions or transactions may miss those states by chance.
+    remarks: outcomes.length === shortWalksPerSeed ? neverReached(outcomes, limits) : [],
   };
 };
 
-const nothingChecked: Finding = {
-  kind: "liveness",
-  detail: `${shortWalksPerSeed} short walks in a row had no decision and no reply, so there was nothing to check`,
+/** Short walks do not check liveness, so a protocol would pass them if it never decided, or never changed its leader. */
+const neverReached = (outcomes: readonly CaseOutcome[], { replicas = 3 }: CaseLimits): Finding[] => {
+  const lacking = (what: string): Finding[] => [
+    { kind: "liveness", detail: `${outcomes.length} short walks in a row had ${what}` },
+  ];
+  if (outcomes.every(({ isIdle }) => isIdle)) return lacking("no decision and no reply, so there was nothing to check");
+  const mostLeaders = Math.max(...outcomes.map(({ leaders = 0 }) => leaders));
+  return mostLeaders === 1 && replicas >= 3 ? lacking("no second leader, so no change of leader was checked") : [];
 };
 
 const sumOf = (outcomes: readonly CaseOutcome[], name: "commands" | "undecided"): number =>

@@ -35,9 +35,9 @@ export const step = z.discriminatedUnion("type", [
   kind("timer", { replica: whole }),
   /**
    * Time passes on all clocks, while up to `count` of the node's timers fire. This ends with the first that writes a record, or that
-   * sends more than `heartbeats` messages.
+   * sends more than `heartbeats` messages. It also ends once all together have sent more than `messages`.
    */
-  kind("ticks", { replica: whole, count: whole.max(maxRounds), heartbeats: whole }),
+  kind("ticks", { replica: whole, count: whole.max(maxRounds), heartbeats: whole, messages: whole }),
   /** This many more records of its journal become durable. */
   kind("sync", { replica: whole, records: whole }),
   /**

@@ -11,7 +11,7 @@ import type { Walk } from "./walk.ts";
 /** This covers a timeout of 2 s with a tick of 10 ms. */
 const maxTicks = 200;
 
-/** Ticks that send heartbeats are less frequent. They also cost more, so only this share of the walks waits through them. */
+/** Ticks that send heartbeats cost more, so a walk waits through only this many, and only this share of the walks does. */
 const [maxHeartbeats, patientShare] = [30, 0.25];
 
 export class Timeouts {
@@ -38,11 +38,10 @@ export class Timeouts {
     yield { type: "timer", replica };
     const isWaiting = (): boolean => walk.written === written && node.wait < Infinity;
     if (this.#waitsThroughSilence && isWaiting() && walk.sent === sent) {
-      yield { type: "ticks", replica, count: maxTicks, heartbeats: 0 };
+      yield { type: "ticks", replica, count: maxTicks, heartbeats: 0, messages: 0 };
       this.#waitsThroughSilence = !isWaiting() || walk.sent > sent;
     }
-    // A replica that has been elected may send its heartbeats for ever.
-    if (isWaiting() && walk.sent > sent && !walk.elected.includes(replica))
+    if (isWaiting() && walk.sent > sent && walk.elected.at(-1) !== replica)
       yield* this.#heartbeats(replica, walk.sent - sent);
   }
 
@@ -51,8 +50,9 @@ export class Timeouts {
     this.#waitsThroughHeartbeats ??= this.#random.unit() < patientShare;
     if (!this.#waitsThroughHeartbeats) return;
     const { sent, written } = walk;
-    yield { type: "ticks", replica, count: maxHeartbeats, heartbeats };
-    this.#waitsThroughHeartbeats = walk.written > written;
+    yield { type: "ticks", replica, count: maxTicks, heartbeats, messages: maxHeartbeats * heartbeats };
+    // A deposed leader may not know that yet, and then sends its heartbeats for ever.
+    this.#waitsThroughHeartbeats = walk.written > written || walk.elected.includes(replica);
     // Only the latest message of each type arrives, because the others would use up the turn.
     const flights = walk.flights.slice(walk.flights.length - (walk.sent - sent));
     for (const alike of Map.groupBy(flights, (flight) => `${flight.to} ${typeOf(flight)}`).values())

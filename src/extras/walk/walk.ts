@@ -336,14 +336,15 @@ export class Walk {
     return true;
   }
 
-  #tick({ replica, count, heartbeats }: Extract<Step, { type: "ticks" }>): boolean {
+  #tick({ replica, count, heartbeats, messages }: Extract<Step, { type: "ticks" }>): boolean {
     const node = this.nodes[replica];
     if (node === undefined || node.wait === Infinity) return false;
+    const limit = this.sent + messages;
     for (let left = count; left > 0 && node.wait < Infinity && this.violation === undefined; left--) {
       const { sent, written } = this;
       this.now += node.wait;
       node.fire();
-      if (this.written > written || this.sent - sent > heartbeats) break;
+      if (this.written > written || this.sent - sent > heartbeats || this.sent > limit) break;
     }
     return true;
   }

@@ -124,7 +124,7 @@ function inputText(index: number, run: TracedRun, isAgain: boolean): string | nu
 
 function timeoutText(timers: readonly Timer[]): string {
   const names = distinct(timers.map(({ name }) => `timer "${name}"`)).join(", ");
-  return `replica ${timers[0]!.lane} times out ${timers.length > 1 ? `${timers.length} times ` : ""}(${names})`;
+  return `replica ${timers[0]!.lane} ${timers.length > 1 ? `has a timer fire ${timers.length} times` : "times out"} (${names})`;
 }
 
 /** A trace does not say which replica the operator has asked, but the `next` event is that replica's if it has reacted. */

@@ -99,7 +99,7 @@ test("in a tenth of the walks, there are usually five replicas, and a deposed le
 });
 
 /** These replicas decide nothing. Each declares itself the leader of the same term after so many ticks, which is a violation. */
-const ticking = (timeout: number, sendsHeartbeats = false) =>
+const ticking = (timeout: number, heartbeat = Infinity) =>
   changed(synod, {
     create(env, effects, options) {
       const [timer] = synod.protocol.timers;
@@ -107,8 +107,8 @@ const ticking = (timeout: number, sendsHeartbeats = false) =>
       let ticks = 0;
       const onTimer = () => {
         start();
-        if (sendsHeartbeats) effects.broadcast(env.others, { type: "prepare", slot: 0, ballot: 1 });
-        if (++ticks !== timeout) return;
+        if (++ticks % heartbeat === 0) effects.broadcast(env.others, { type: "prepare", slot: 0, ballot: 1 });
+        if (ticks !== timeout) return;
         effects.persist({ type: "promised", slot: 0, ballot: 1 });
         effects.note("leader", 1);
       };
@@ -117,15 +117,16 @@ const ticking = (timeout: number, sendsHeartbeats = false) =>
   });
 
 test.each([
-  [150, false],
-  [30, true],
-])("a timeout of %i ticks is reached, and told as one step; with heartbeats: %s", (timeout, sendsHeartbeats) => {
-  const subject = ticking(timeout, sendsHeartbeats);
+  [150, Infinity],
+  [30, 1],
+  [150, 10],
+])("a timeout of %i ticks is reached, and told as one step, with a heartbeat after %d", (timeout, heartbeat) => {
+  const subject = ticking(timeout, heartbeat);
   const { walk, findings } = walkSeed(subject, 1, short);
   expect(findings).toMatchObject([{ kind: "leaders" }]);
   const shrunk = shrinkWalk(subject, walk, findings[0]).walk;
   expect(storyOf(traceOf(subject, shrunk), shrunk).filter((line) => /^ ?\d+\. /.test(line))).toEqual(
-    Array(2).fill(expect.stringContaining(`times out ${timeout} times`)),
+    Array(2).fill(expect.stringContaining(`fire ${timeout} times`)),
   );
 });
 
@@ -136,6 +137,19 @@ test("walks in which nothing is decided get a warning", simulation, async () => 
   expect(remarks).toHaveLength(1);
   for (const subject of [synod, await loadSubject({ protocol: "abd" })])
     expect(walkSeed(subject, 1, short).remarks).toEqual([]);
+});
+
+test("so do walks whose leader never changes, unless the cluster is too small for that", simulation, () => {
+  const fixed = changed(synod, {
+    create(env, effects, options) {
+      const replica = synod.protocol.create(env, effects, options);
+      return {
+        ...replica,
+        start: () => (env.self === 0 && effects.note("leader", 1 + Math.round(env.now)), replica.start()),
+      };
+    },
+  });
+  expect([3, 1].map((replicas) => walkSeed(fixed, 1, { ...short, replicas }).remarks.length)).toEqual([1, 0]);
 });
 
 test("a story marks a duplicate, and does not say that an exception contradicts a decision", simulation, () => {
