@@ -91,9 +91,10 @@ sampled(test, ["raft", "multipaxos", "omnipaxos"], raftAndEPaxos)(
   },
 );
 
+const returns = (leaders) => leaders.some((leader, at) => leader === leaders[at - 2] && leader !== leaders[at - 1]);
+
 test("in a tenth of the walks, there are usually five replicas, and a deposed leader returns", simulation, async () => {
   const raft = await loadSubject({ protocol: "raft" });
-  const returns = (leaders) => leaders.some((leader, at) => leader === leaders[at - 2] && leader !== leaders[at - 1]);
   const found = walksOf(raft, 20).filter((each) => each.walk.replicas === 5 && returns(leadersIn(raft, each)));
   expect(found.length).toBeGreaterThanOrEqual(10);
 });
