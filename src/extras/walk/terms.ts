@@ -18,7 +18,7 @@ const beginningWith = (first: ReplicaId | undefined, replicas: readonly ReplicaI
 export class Terms extends ShortWalk {
   readonly #members = membersOf(this.walk.operator.members);
   readonly #quorum = quorumOf(this.walk.settings.protocol, this.walk.settings.options, this.#members.length);
-  /** The probability that replies are cut off in a term, and that those of earlier terms arrive in it. */
+  /** The probability that replies of earlier terms arrive in a term. Its own are cut off half as often. */
   readonly #lateReplies = this.of([0, 0.6]);
   readonly #leaders: ReplicaId[] = [];
   /** The latest leader, and the followers that it has reached. */
