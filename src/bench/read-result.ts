@@ -219,6 +219,7 @@ const run = z.looseObject({
     .looseObject({ name: label, source: line, micros: unchecked<NonNullable<RunResult["costs"]>["micros"]>() })
     .nullable()
     .default(null),
+  connections: z.enum(["shared", "per-client"]).exactOptional(),
   replicaCpu: z.number().positive().max(1).nullable().exactOptional(),
   topology: label.nullable(),
   replicas: count,
@@ -405,6 +406,7 @@ const run = z.looseObject({
     node: label,
     cpu: label,
     cores: count,
+    threads: count.exactOptional(),
     load: count,
     durability: label,
   }),

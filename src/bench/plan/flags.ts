@@ -124,8 +124,8 @@ export class UnknownOption extends UsageError {
   }
 }
 
-/** Returns `scenario` for `--scenario ring`. */
-export const keyOfFlag = (flag: string): string => flag.split(/[ :]/)[0]!.replace(/^--/, "");
+/** Returns `scenario` for `--scenario ring`, and `think` for `--set think=1ms`. */
+export const keyOfFlag = (flag: string): string => flag.replace(/^--(set )?/, "").split(/[ :=]/)[0]!;
 
 /** Gives `keys` to a refusal that has none, because it comes from a plug-in or from the reader of a file. */
 export const concerning = async <T>(keys: readonly string[], step: () => Promise<T>): Promise<T> => {

@@ -2,6 +2,7 @@
 import { arrivalKinds, type ArrivalKind } from "../../cluster/client/arrivals.ts";
 import { defaultTransactions } from "../../cluster/client/transactions/settings.ts";
 import { maxPacketLoss } from "../../cluster/network/packet-loss.ts";
+import { connectionKinds, type Connections } from "../../hosts/runtime/node/settings.ts";
 import { millisecond, second } from "../../sdk/core/ids.ts";
 import {
   flag,
@@ -42,6 +43,7 @@ export interface HarnessOptions {
   readonly staleness: number;
   readonly versions: number;
   readonly split: (typeof splits)[number];
+  readonly connections: Connections;
 }
 
 /** Declares a time in ms that may have a fraction. Users type it with a unit, or as a number of ms. */
@@ -170,5 +172,10 @@ export const harnessOptions: Options<HarnessOptions> = {
     "always",
     splits,
     'whether leaderless protocols batch requests on contended keys apart from the others, which saves the others a round trip. The value "never" uses less CPU time in a LAN with equal delays, and "auto" is the same as "always". --set PROTOCOL.split=VALUE sets it for one protocol',
+  ),
+  connections: oneOf(
+    "shared",
+    connectionKinds,
+    "whether the clients of a load generator share one TCP connection to each replica, or each has its own; implies --transport tcp",
   ),
 };

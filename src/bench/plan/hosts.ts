@@ -3,7 +3,7 @@ import { UsageError } from "../../sdk/core/errors.ts";
 import { millisecond } from "../../sdk/core/ids.ts";
 import { kindsThat } from "../../cluster/faults/kinds.ts";
 import type { Fault, Scenario } from "../../cluster/faults/scenario.ts";
-import { NeedsFlags, type NeededFlags } from "./flags.ts";
+import { isSetIn, NeedsFlags, type NeededFlags } from "./flags.ts";
 import type { HarnessOptions } from "./harness-options.ts";
 import type { Plan } from "./planned.ts";
 import { isProtocol, type SubjectUse } from "./subject.ts";
@@ -89,7 +89,8 @@ export const refuseFaults = (
   }
   for (const subject of plan.protocols.filter(isProtocol)) {
     // Released commands with the step `slow` are simulated, so it is live only if the user has asked for TCP.
-    if (plan.typed.chosen?.includes("--transport tcp") && scenario.steps.some(({ fault }) => fault.type === "slow"))
+    const isTcpChosen = plan.typed.chosen?.includes("--transport tcp") && !isSetIn(plan.typed, "connections");
+    if (isTcpChosen && scenario.steps.some(({ fault }) => fault.type === "slow"))
       throw new NeedsFlags(`${flag}: slows a replica; allowed with --transport sim or tcp`, { transport: "sim" }, flag);
     const step = refusedStep(scenario, limitsOf(plan, subject), plan.durability !== "none");
     if (step !== null) throw new NeedsFlags(`${flag}: ${step}`, neededFor(scenario, plan), flag);

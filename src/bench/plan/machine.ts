@@ -31,9 +31,6 @@ export const findMachine = async (
   ];
   const conflict = conflicts.find((each) => each !== false);
   if (conflict !== undefined)
-    throw new UsageError(`--machine with ${conflict}; give only one of the two`).about(
-      "machine",
-      keyOfFlag(conflict.replace("--set ", "")),
-    );
+    throw new UsageError(`--machine with ${conflict}; give only one of the two`).about("machine", keyOfFlag(conflict));
   return { spec, isFile: false, url, module };
 };

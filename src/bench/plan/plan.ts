@@ -20,6 +20,7 @@ import { compileLimit } from "../../hosts/runtime/coordinator/limits.ts";
 import { shapeOf } from "../../hosts/runtime/processes/config.ts";
 import { askForPlacement, perProtocol, withPerProtocol } from "./per-protocol.ts";
 import { endpointsOf, isOwnOption, isProtocol, type SubjectUse } from "./subject.ts";
+import { refuseConnections, requireTcp } from "./connections.ts";
 import { refuseGenerators } from "./generators.ts";
 import { closedLoopOptions, harnessOptions, type HarnessOptions } from "./harness-options.ts";
 import { evenRttOf } from "./catalog.ts";
@@ -127,6 +128,7 @@ const resolveOptions = async (flags: RunFlags, inputs: After<typeof loadInputs>)
   const { cluster, systems, replicas, spares, settings, loaded, modules, ofHarness, scenario } = inputs;
   const cpu = flags["replica-cpu"];
   const set = parseOptions(harnessName, harnessOptions, ofHarness);
+  requireTcp(ofHarness.has("connections") ? set.connections : undefined, inputs.transport);
   const replicaCpu =
     cpu === undefined ? undefined : replicaCpuOf(cpu, await nodesOf(flags, replicas, spares), set.generators || 1);
   const timeoutScale = ofHarness.has("timeoutScale") ? set.timeoutScale : timeoutScaleFor(replicaCpu ?? 1, scenario);
@@ -253,6 +255,7 @@ const withPartitions = async (plan: Plan, { ofHarness, load }: After<typeof load
 const completed = (plan: Plan): Plan => {
   refuseGenerators(plan);
   refusePacketLoss(plan);
+  refuseConnections(plan);
   return allowingFailover(plan);
 };
 

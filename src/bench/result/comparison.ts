@@ -109,7 +109,7 @@ export const compareResults = (a: readonly RunResult[], b: readonly RunResult[],
 /** The conditions that change with a setting although the user has changed only that. */
 const dependents: Readonly<Record<string, RegExp>> = {
   protocol: /^(?:leader|readBy)$/,
-  transport: /^(?:topology|distances|leader|costs|replica-cpu)$/,
+  transport: /^(?:topology|distances|leader|costs|replica-cpu|connections)$/,
   topology: /^(?:distances|sites|leader|(?:manager-)?replicas)$/,
   distances: /^(?:sites|leader|(?:manager-)?replicas)$/,
   sites: /^(?:leader|(?:manager-)?replicas)$/,
@@ -220,6 +220,7 @@ const omitted: Readonly<Record<string, string>> = {
   costs: "none",
   scenario: "none",
   partitions: "1",
+  connections: "shared",
 };
 
 const differencesOf = (a: Settings, b: Settings): Difference[] => {

@@ -66,6 +66,11 @@ const list = {
       part("outstanding", "", " outstanding"),
     ],
   },
+  connections: {
+    values: ({ transport, connections = "shared" }) => (transport === "tcp" ? { connections } : {}),
+    key: ({ connections }) => ({ connections: connections === "shared" ? null : connections }),
+    point: (part) => [part("connections", "", " connections")],
+  },
   workload: {
     values: ({ workload }) => ({ workload: workload.name, ...parametersOf(workload) }),
     key: ({ workload }) => ({ workload: workload.name, ...within("workload", parametersOf(workload)) }),

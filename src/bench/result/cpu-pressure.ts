@@ -9,7 +9,10 @@ import { nodeNameIn } from "./partitions.ts";
 import type { CpuTime, RunResult } from "./result.ts";
 import { sum } from "../../sdk/core/lists.ts";
 
-type Observed = Pick<RunResult, "transport" | "costs" | "replicaCpu" | "nodes" | "durationMs" | "partitioning"> & {
+type Observed = Pick<
+  RunResult,
+  "transport" | "connections" | "costs" | "replicaCpu" | "nodes" | "durationMs" | "partitioning"
+> & {
   readonly work: NonNullable<RunResult["work"]>;
 };
 
@@ -58,7 +61,7 @@ export const cpuPressureOf = (run: Observed, { cores, batch, loadCosts }: CpuSet
     if (node.cpuMs === 0 || node.done.turn === 0) return 0;
     const unbatched = isReplica && commandsGrow ? unbatchedShare(node, work.replicas) : 1;
     if (simulated !== null) return simulatedShare(node, node.costs ?? simulated, unbatched);
-    const share = liveShare(node, run.transport === "inproc" ? turnInThreads : turnOverTcp, isReplica);
+    const share = liveShare(node, run, isReplica);
     const [own, { each = 0, done }] = [ofOwnCore(node.cpuMs, run) * 1000, node];
     return (
       (own * share + each * (done.request + unbatched * done.receive)) / (own + each * (done.request + done.receive))
@@ -113,11 +116,15 @@ interface EmptyTurn {
 
 const turnInThreads: EmptyTurn = { items: 40, maxMicros: 100 };
 const turnOverTcp: EmptyTurn = { items: 128, maxMicros: 500 };
+/** A request on a client's own connection takes a read and a write, which cost about a quarter of an empty turn. */
+const itemsOfOwnRequest = 32;
 
 /** Estimates the same share for a live node, where the kernel reports only the sum of all work. */
-const liveShare = ({ done, cpuMs }: Node, empty: EmptyTurn, isReplica: boolean): number => {
+const liveShare = ({ done, cpuMs }: Node, { transport, connections }: Observed, isReplica: boolean): number => {
+  const empty = transport === "inproc" ? turnInThreads : turnOverTcp;
+  const ownRequests = connections === "per-client" ? (isReplica ? done.request : done.send) : 0;
   const kilobytes = (done.byteIn + done.byteOut) / 1000;
-  const items = done.receive + kilobytes + (isReplica ? done.execute + done.send : 0);
+  const items = done.receive + kilobytes + (isReplica ? done.execute + done.send : 0) + ownRequests * itemsOfOwnRequest;
   return Math.max(items / (items + done.turn * empty.items), 1 - (done.turn * empty.maxMicros) / 1000 / cpuMs);
 };
 

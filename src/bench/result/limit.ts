@@ -14,6 +14,7 @@ type Observed = Pick<
   | "external"
   | "simulated"
   | "transport"
+  | "connections"
   | "costs"
   | "replicaCpu"
   | "work"

@@ -149,6 +149,8 @@ const laterColumns: readonly Column[] = [
   ["scenario", (run) => run.scenario],
   total("longestWaitMs", (run) => run.longestWaitMs),
   ["replicaCpu", (run) => run.replicaCpu],
+  ["connections", (run) => run.connections],
+  ["threads", (run) => run.environment.threads],
 ];
 
 /** Returns the text of `runs.csv`. Each key in `varied` gets a column `vary.<key>`. */

@@ -100,6 +100,8 @@ export interface Environment {
   readonly machineCores?: number;
   /** The number of load generators that the run started, if it is more than one. */
   readonly generators?: number;
+  /** With `inproc`, the number of threads that the replicas and the load generators shared. It is absent in older results. */
+  readonly threads?: number;
   /** The Linux scheduling policy of the processes that the run started. */
   readonly scheduling?: "batch" | "ordinary";
   /** V8 options of the nodes, separated by spaces. Absent in simulated runs and in older results. */
@@ -301,6 +303,8 @@ export interface RunResult extends Predicted, Verdicts {
   /** This is set, besides `external`, for nodes that `exec:` has started. */
   readonly exec?: true;
   readonly transport: string;
+  /** How clients reached our replicas over TCP. It is absent in older results, whose clients shared their connections. */
+  readonly connections?: "shared" | "per-client";
   /** True if all times in this result are virtual. */
   readonly simulated: boolean;
   /** The simulated CPU costs in µs, and their source. It is null without costs, and in live runs. */

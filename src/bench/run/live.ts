@@ -181,6 +181,7 @@ const settingsOf = (plan: Plan, run: PlannedRun, faults: FaultModel): RunSetting
   budgetsHistory: plan.history,
   apart: plan.apart,
   replicaCpu: plan.replicaCpu,
+  connections: plan.harness.connections,
   tuning: plan.harness.tuning,
   profile: profilePrefix(plan, run),
   shared: plan.cluster === null ? null : sharedBy(plan.cluster.config.loads.length, layoutOf(plan).ranges),

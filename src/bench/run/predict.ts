@@ -9,7 +9,7 @@ import { runDefaults, type RunFlags } from "../plan/flags.ts";
 import { harnessOptions } from "../plan/harness-options.ts";
 import { planOf } from "../plan/plan.ts";
 import { runsOf, type Plan } from "../plan/planned.ts";
-import { harnessName } from "../plan/precedence.ts";
+import { harnessName, reachesHarness } from "../plan/precedence.ts";
 import { replayOf } from "../plan/replay.ts";
 import { defaultsOf } from "../plan/subject.ts";
 import type { Predicted } from "../result/prediction.ts";
@@ -17,7 +17,7 @@ import type { RunResult } from "../result/result.ts";
 import { runExperiment } from "./experiment.ts";
 import { type ExperimentHooks, RunFailure } from "./job.ts";
 import type { MeasuredSites } from "./measured-sites.ts";
-import { settingName } from "../../sdk/core/setting.ts";
+import { settingName, withoutOwner } from "../../sdk/core/setting.ts";
 
 /** A simulation of this many requests, times the replicas, takes about a minute. */
 const mostWork = 10_000_000;
@@ -82,6 +82,9 @@ async function flagsOf({ plan, measuredSites, topology, leader, chosenOptions }:
   const chosen = Object.entries({ ...options, ...chosenOptions }).filter(
     ([option, value]) => value !== defaults[option],
   );
+  // The simulator has no connections.
+  const isAboutConnections = (key: string): boolean =>
+    withoutOwner(key) === "connections" && reachesHarness(key, protocols, plan.workload);
   return {
     ...runDefaults,
     protocol: [isBuiltIn(url) ? name : fileURLToPath(url)],
@@ -99,7 +102,7 @@ async function flagsOf({ plan, measuredSites, topology, leader, chosenOptions }:
     conflict: typed.conflict,
     "read-by": typed["read-by"],
     set: [
-      ...typed.set,
+      ...typed.set.filter((setting) => !isAboutConnections(settingName(setting))),
       ...chosen.map(([option, value]) => `${name}.${option}=${value}`),
       ...(batch === harnessOptions.batch.default ? [] : [`${harnessName}.batch=${batch}`]),
       ...(split === undefined ? [] : [`${harnessName}.split=${split}`]),

@@ -6,6 +6,7 @@ import { steadyRule } from "../../cluster/measure/steady.ts";
 import { timelineWindow, type Recorder } from "../../cluster/measure/recorder.ts";
 import { clientSites, nearestMajority } from "../../cluster/network/topology.ts";
 import { costsUsed, sharedMachineOf } from "../plan/cost-file.ts";
+import { isProtocol } from "../plan/subject.ts";
 import { labelsOf } from "../plan/systems.ts";
 import { extraWarmupOf, layoutOf, readByOfRun, type PlannedRun, type Plan } from "../plan/planned.ts";
 import type { Environment, Latencies, OpenLoopResult, RunResult, SiteResult } from "../result/result.ts";
@@ -78,7 +79,7 @@ const environmentOf = (
   given: Environment,
   isUnsynced: boolean,
 ): Environment => {
-  const { scheduling, v8Options } = outcome;
+  const { scheduling, v8Options, threads } = outcome;
   const generators = generatorsOf(plan, run);
   return {
     ...given,
@@ -86,6 +87,7 @@ const environmentOf = (
     ...(v8Options !== undefined && { v8Options }),
     ...(scheduling && { scheduling }),
     ...(generators > 1 && { generators }),
+    ...(threads !== undefined && { threads }),
   };
 };
 
@@ -95,6 +97,7 @@ const conditionsOf = (plan: Plan, run: PlannedRun, outcome: Outcome, { durabilit
     protocol: run.protocol.name,
     ...labelsOf(run.protocol, durability),
     transport: plan.transport,
+    ...(plan.transport === "tcp" && isProtocol(run.protocol) && { connections: plan.harness.connections }),
     simulated: plan.transport === "sim",
     costs: plan.costs && costsUsed(plan.costs, run.protocol, plan.durability),
     replicaCpu: plan.replicaCpu ?? null,

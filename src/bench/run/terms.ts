@@ -71,9 +71,9 @@ const readPathsOf = (readBy: ReadKind, counts: Counts): Pick<Terms, "readPaths">
   return taken.length === 0 ? {} : { readPaths: Object.fromEntries(taken.map((kind) => [kind, paths[kind]])) };
 };
 
-/** Returns the options that a result lists. Those of an open loop have their own section. */
+/** Returns the options that a result lists. Those of an open loop, and the kind of connection, have their own keys. */
 export const optionsOf = ({ harness, typed, cluster }: Plan, subject: SubjectUse): Values => {
-  const { arrivals: _, outstanding: __, generators, split: ___, packetLoss, ...others } = harness;
+  const { arrivals: _, outstanding: __, generators, split: ___, connections: ____, packetLoss, ...others } = harness;
   const loss = packetLoss > 0 && { packetLoss };
   const isSplitGiven =
     (subject.split ?? cluster?.config.split) !== undefined ||

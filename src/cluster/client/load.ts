@@ -166,6 +166,20 @@ export class Load implements ClientOwner, BatchHost, OpenLoopHost {
     return this.clients.reduce((sum, { busy }) => sum + Number(busy), 0);
   }
 
+  /**
+   * Returns the nodes that each client asks first, or with `all` those that it may ask. Where a protocol directs its clients or
+   * lets them count votes, any replica may get a request or send a reply.
+   */
+  askedNodes(all: boolean): NodeId[][] {
+    return this.#factory.own.map((_, index) =>
+      this.#nodes.flatMap((nodes, group) => {
+        const { replicas, hint } = this.#routes.of(group, index);
+        const asksAll = all || hint !== null || this.#learners[group] !== null;
+        return (asksAll ? replicas : replicas.slice(0, 1)).map((replica) => nodes[replica]!);
+      }),
+    );
+  }
+
   /** Returns how many requests of each client the range has acknowledged. No ledger sees requests on registers. */
   acknowledgedBy(range: RangeId): Map<number, number> {
     const acknowledged = new Map<number, number>();

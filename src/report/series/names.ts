@@ -9,6 +9,11 @@ export const transportNames: Readonly<Record<string, string>> = {
   tcp: "over TCP",
 };
 
+export const connectionNames: Readonly<Record<string, string>> = {
+  shared: "shared client connections",
+  "per-client": "a connection per client",
+};
+
 export const durabilityNames: Readonly<Record<string, string>> = {
   none: "in memory",
   wal: "log written without fsync",

@@ -58,7 +58,7 @@ export function changedOptions(
 ): string[] {
   const trimmed = (run: RunResult): RunResult => {
     const { nonDefault = {}, automaticOptions = [], conflictRate } = run;
-    const stated = { conflict: conflictRate?.nominal, reads: statedReadsOf(run) };
+    const stated = { conflict: conflictRate?.nominal, reads: statedReadsOf(run), connections: run.connections };
     const known = Object.entries(stated).flatMap(([key, value]) => (nonDefault[key] === value ? key : []));
     known.push(...Object.keys(nonDefault).filter((key) => said.includes(withoutOwner(key))));
     return { ...run, nonDefault: without(nonDefault, [...known, ...(withAutomatic ? [] : automaticOptions)]) };

@@ -9,9 +9,9 @@ import { hasLeader, leaderTitle } from "../../bench/result/leaders.ts";
 import { partitionTerms } from "../../bench/result/partitions.ts";
 import { percent } from "../../bench/result/percent.ts";
 import type { RunResult } from "../../bench/result/result.ts";
-import { distinct, rangeText } from "../../sdk/core/lists.ts";
+import { distinct, plural, rangeText } from "../../sdk/core/lists.ts";
 import { duration, number } from "../text.ts";
-import { hasSites, placeIn, transportNames } from "./names.ts";
+import { connectionNames, hasSites, placeIn, transportNames } from "./names.ts";
 import { costs } from "./simulated.ts";
 import { terms, unusualTerms } from "./terms.ts";
 import { msOf } from "./times.ts";
@@ -56,6 +56,7 @@ const wordings: Readonly<Record<ConditionName, Wording>> = {
     },
     details: arrivalsOf,
   },
+  connections: { brief: connections },
   workload: {
     brief: (runs) => [spokenWorkload(runs), ...shareOfReads(runs)],
     inFigure: (runs) => [
@@ -107,6 +108,12 @@ const inPercent = (shares: readonly number[]): string => `${rangeText(shares, (s
 
 function scenarios(runs: Runs): string[] {
   return distinct(runs.flatMap(({ scenario }) => (scenario ? [`scenario ${scenario}`] : [])));
+}
+
+/** The adapter of another system decides on its connections itself. */
+function connections(runs: Runs): string[] {
+  const ours = runs.filter(({ transport, external }) => transport === "tcp" && !external);
+  return ours.length === 0 ? [] : [either(ours, (run) => connectionNames[run.connections ?? "shared"]!)];
 }
 
 function generators(runs: Runs): string[] {
@@ -176,7 +183,10 @@ export function inRegions(runs: Runs): string[] | null {
 function hostOf(run: RunResult): string {
   if (run.simulated) return transportNames["sim"]!;
   // A figure's line may have no room for the share, but must not pass its throughput off as that of real machines.
-  return `${hadSlowCores(run) ? "slowed replicas" : "run"} ${transportNames[run.transport] ?? run.transport}`;
+  const { threads } = run.environment;
+  const where =
+    threads === undefined ? (transportNames[run.transport] ?? run.transport) : `in ${plural(threads, "thread")}`;
+  return `${hadSlowCores(run) ? "slowed replicas" : "run"} ${where}`;
 }
 
 /** This looks the age up, because older results lack it. */

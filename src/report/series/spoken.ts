@@ -2,7 +2,7 @@
 import type { Conditions } from "../../bench/result/conditions.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import { size } from "../text.ts";
-import { placeIn, readNames, transportNames } from "./names.ts";
+import { connectionNames, placeIn, readNames, transportNames } from "./names.ts";
 import { scaled, withUnit } from "./sweep-points.ts";
 import { timeNamed } from "./times.ts";
 
@@ -41,6 +41,7 @@ export function valueWord(key: string, value: Conditions[string]): string {
 export function valuesNamed(key: string, values: string, runs: Runs): string {
   if (timeNamed(key, runs) !== null) return `${key === "topology" ? "round trips of " : `${key}=`}${values} ms`;
   if (key === "leader" && /^(best|worst)$/.test(values)) return `the ${values} leader`;
+  if (key === "connections" && Object.hasOwn(connectionNames, values)) return connectionNames[values]!;
   // Their speed would otherwise look like a free gain.
   if (key === "read-by" && values === "snapshot") return `${readNames.snapshot} (which may be stale)`;
   if (key === "read-by" && Object.hasOwn(readNames, values)) return readNames[values as keyof typeof readNames];

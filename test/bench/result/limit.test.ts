@@ -118,6 +118,18 @@ describe("the limit of a run", () => {
   });
 });
 
+const withRequests = (perTurn: number, connections: string) => {
+  const measured = live(400, 5 * perTurn, { replica: 0.195, load: 0.4 });
+  const replicas = measured.work!.replicas.map((one) => ({
+    ...one,
+    cpu: 0.195,
+    cpuMs: 1950,
+    done: { ...one.done, request: one.done.turn * perTurn },
+  }));
+  const work = { ...measured.work!, replicas };
+  return limit({ ...measured, ...responseOf(15), work, transport: "tcp", replicaCpu: 0.2, connections })?.by;
+};
+
 describe("the limit of slowed live replicas", () => {
   test("compares a replica with its share", () => {
     const measured = live(2000, 400, { replica: 0.31, load: 0.5 });
@@ -126,6 +138,12 @@ describe("the limit of slowed live replicas", () => {
       by: "replica",
       detail: "replica 1 used 97 % of its share (0.32 CPU), the load generator 50 % of a core",
     });
+  });
+
+  test("is a busy replica with a dozen requests in a turn, if each has come on its own connection", () => {
+    expect(withRequests(12, "per-client")).toBe("replica");
+    expect(withRequests(1, "per-client")).toBe("latency");
+    expect(withRequests(12, "shared")).toBe("latency");
   });
 
   test("is not the disk if long turns delay the ends of syncs", () => {

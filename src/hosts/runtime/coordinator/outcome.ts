@@ -115,6 +115,8 @@ export interface RunOutcome extends Evidence {
   readonly ownLeader?: number | undefined;
   /** The scheduling policy of the processes that the run has started. */
   readonly scheduling?: "batch" | "ordinary";
+  /** The number of worker threads that held the nodes. */
+  readonly threads?: number;
   /** This is true if a replica has its files where a sync does nothing. */
   readonly inMemory?: boolean;
   /** The clients' history in JSON Lines, or null if none was requested. */

@@ -84,6 +84,7 @@ export class ClientsHost implements NodeRole, LoadHost {
   #stopsAt: Micros = Infinity;
   #tailAt: Micros = Infinity;
   #draining = false;
+  #phase: Phase = phase.boot;
   #toTimeOfDay: Micros | null = null;
   /** This is set during a warm-up that lasts until throughput is steady. */
   #warming: SteadyWatch | null = null;
@@ -150,6 +151,7 @@ export class ClientsHost implements NodeRole, LoadHost {
       this,
     );
     const { capacity, preparation, openLoop } = this.#load;
+    if (send.connections !== undefined) send.connections.slots = this.#load.stride;
     this.#timeouts = new Timers(capacity);
     this.#reportPreparation = preparationReporter(preparation, runtime);
     this.precise = openLoop !== null || settings.think > 0 || settings.transactions !== undefined;
@@ -172,10 +174,13 @@ export class ClientsHost implements NodeRole, LoadHost {
 
   enter(entered: Phase): void {
     const { now } = this;
+    this.#phase = entered;
     switch (entered) {
       case phase.prepare:
-        this.#load.prepare();
-        return this.#reportPreparation();
+        this.#connect();
+        return this.#send.connections === undefined
+          ? this.#prepare()
+          : this.#send.connections.onceConnected(this.#prepare);
       case phase.warmUp:
         if (this.#settings.untilSteady) this.#warming = new SteadyWatch(now, this.#load.answered);
         this.#budget?.begin(now);
@@ -223,8 +228,11 @@ export class ClientsHost implements NodeRole, LoadHost {
         continue;
       }
       const reply = readReply(reader);
-      if (reply === null) this.#onNotice(readNotice(reader), group);
-      else this.answered(reply, group, from);
+      if (reply !== null) this.answered(reply, group, from);
+      else {
+        this.#onNotice(readNotice(reader), group);
+        this.#connect();
+      }
     }
   }
 
@@ -236,7 +244,8 @@ export class ClientsHost implements NodeRole, LoadHost {
   }
 
   linked(node: number, up: boolean): void {
-    if (!up) this.#load.disconnected(node);
+    if (up) this.#connect();
+    else this.#load.disconnected(node);
   }
 
   endTurn(): void {
@@ -262,6 +271,8 @@ export class ClientsHost implements NodeRole, LoadHost {
   // --- For hosts of external systems, whose replies are not frames. ---
 
   answered({ client, sequence, result, header }: Reply, group: GroupId = 0, node: NodeId = 0): void {
+    // A protocol may reply from a replica that the client has not asked.
+    this.#send.connections?.connect(node, Math.floor(client / (this.#ranges * this.#settings.loads)));
     this.#load.reply(node, group, client, sequence, result, header);
   }
 
@@ -320,6 +331,23 @@ export class ClientsHost implements NodeRole, LoadHost {
     for (let i = 0; i < requests.length; i++) this.#timeouts.set(indexes[i]!, deadline);
     this.#work.sent(node, this.#send.all!(node, requests, this.#load.siteOf(indexes[0]!)), requests.length);
   };
+
+  /** An interrupted run may have left that phase while the clients connected. */
+  readonly #prepare = (): void => {
+    if (this.#phase !== phase.prepare) return;
+    this.#load.prepare();
+    this.#reportPreparation();
+  };
+
+  /** Dials the connections that the clients will need, if they have their own. With a scenario, a failover must not wait for that. */
+  #connect(): void {
+    const { connections } = this.#send;
+    if (connections === undefined || this.#phase < phase.prepare || this.#phase > phase.drain) return;
+    const { shared, loads, faults } = this.#settings;
+    const first = (shared?.firstClient ?? 0) / (this.#ranges * loads);
+    for (const [index, nodes] of this.#load.askedNodes(faults !== null).entries())
+      for (const node of nodes) connections.connect(node, first + index);
+  }
 
   #start(now: Micros): void {
     const { isPreparing, openLoop } = this.#load;

@@ -271,7 +271,10 @@ export class LiveReplica implements EngineHost, Observer, SnapshotSource {
     this.#work.replied();
     const number = this.#ranges === 1 ? client : Math.floor(client / this.#ranges);
     const load = this.#nodeOfLoad(loadOfClient(number, this.#loads));
-    const frames = this.#runtime.frames(load, siteOfClient(number, this.#sites));
+    // A client may lack a connection to a replica that it has not asked. This reply then makes it dial one.
+    const frames =
+      this.#runtime.clients?.frames(load, Math.floor(number / this.#loads)) ??
+      this.#runtime.frames(load, siteOfClient(number, this.#sites));
     writeReply(joinFrame(frames, this.#prefix), { client, sequence, result, header });
   }
 
@@ -280,6 +283,7 @@ export class LiveReplica implements EngineHost, Observer, SnapshotSource {
    * because their numbers are too high for it.
    */
   respondAll(table: RequestTable, position: number | null): boolean {
+    if ((this.#runtime.clients?.size ?? 0) > 0) return false;
     for (let load = this.#nodeOfLoad(0); load < this.#nodeOfLoad(this.#loads); load++)
       for (let site = 1; site < this.#sites; site++)
         if (this.#runtime.frames(load, site) !== this.#runtime.frames(load)) return false;

@@ -8,6 +8,7 @@ import type { MaintenanceRequest } from "../../../cluster/faults/maintenance.ts"
 import type { MoveOrder } from "../../../cluster/group/range-map.ts";
 import type { GroupId } from "../../../cluster/group/spec.ts";
 import type { FrameQueue } from "../../transport/frames.ts";
+import type { ClientLinks } from "../../transport/tcp/client-links.ts";
 import type { GatewayMessage } from "./gateway-handler.ts";
 import type { Phase } from "./phase.ts";
 import type { ConfChangeRequest } from "./members.ts";
@@ -31,6 +32,8 @@ export interface NodeRuntime {
   isCut?(node: number): boolean;
   /** Returns the queue of frames to a node. `site` is that of the client that sends or receives them. */
   frames(to: number, site?: number): FrameQueue;
+  /** The connections of single clients, which only a process can have. */
+  readonly clients?: Pick<ClientLinks, "size" | "frames">;
   report(report: Report): void;
   /** Publishes the number of requests answered so far, for the progress line. */
   progressed(completed: number): void;

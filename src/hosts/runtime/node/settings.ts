@@ -17,6 +17,10 @@ import type { NodeKeys } from "./keys.ts";
 export const durabilities = ["none", "wal", "fsync"] as const;
 export type Durability = (typeof durabilities)[number];
 
+/** The clients of a load generator share one connection to each replica, or each has its own. */
+export const connectionKinds = ["shared", "per-client"] as const;
+export type Connections = (typeof connectionKinds)[number];
+
 /** Says what a group runs. */
 export interface GroupProgram {
   /** The URL of the protocol's module. */
@@ -96,6 +100,8 @@ export interface RunSettings extends ReplicaSettings, LoadSettings, Omit<GroupPr
   readonly replicaCpu?: number | undefined;
   /** This is true if the processes have served an earlier run, so that most of their code is compiled. */
   readonly isWarm?: boolean | undefined;
+  /** This matters only over TCP. The default is `shared`. */
+  readonly connections?: Connections;
   /** If false, the nodes get none of the options of `runtime/tuning`. */
   readonly tuning?: boolean;
   /** The path and the beginning of the file names of CPU profiles, or null for none. */

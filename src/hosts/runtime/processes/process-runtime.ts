@@ -28,6 +28,7 @@ import { Alarm } from "../node/alarm.ts";
 import { nodeName } from "../nodes.ts";
 import { compilesEarly, tuneCompiler } from "../tuning/v8.ts";
 import { addressesOf, coordinatorNode, operatorNode, shapeOf, type ClusterConfig } from "./config.ts";
+import { limitOfReplica } from "./connection-limits.ts";
 import { decodeControl, encodeReport, type NodeReport, type ProcessControl } from "./control.ts";
 import { KeepAlive, silenceLimit } from "./keep-alive.ts";
 import { RoundTripMeter } from "./round-trip-meter.ts";
@@ -41,6 +42,7 @@ const progressInterval = 200;
 export class ProcessRuntime implements NodeRuntime, EndpointListener {
   now: Micros = 0;
   readonly endpoint: Endpoint;
+  readonly clients: Endpoint["clients"];
   readonly #clock = new NodeClock();
   readonly #roundTripMeter: RoundTripMeter;
   readonly #config: ClusterConfig;
@@ -108,10 +110,13 @@ export class ProcessRuntime implements NodeRuntime, EndpointListener {
     const { fingerprint, replicas, secure } = config;
     const stored = storedOptionsOf(config);
     const crypto = keys && liveCrypto(keys, "handshake", [...replicas.keys()]);
+    const addresses = addressesOf(config);
+    const clientLimit = limitOfReplica(addresses.length);
     this.endpoint = new Endpoint(
-      { self, addresses: addressesOf(config), replicas: replicas.length, fingerprint, stored, secure, crypto },
+      { self, addresses, replicas: replicas.length, fingerprint, stored, secure, crypto, clientLimit },
       this,
     );
+    this.clients = this.endpoint.clients;
     this.#roundTripMeter = new RoundTripMeter(this.endpoint, self);
   }
 
@@ -226,7 +231,8 @@ export class ProcessRuntime implements NodeRuntime, EndpointListener {
       this.#attached &&= up;
       if (up) return;
       this.#keepAlive?.stop();
-      return this.#onControl(null);
+      this.#onControl(null);
+      return this.clients.closeAll();
     }
     if (node > this.#operator && !up) this.#role?.onGatewayMessage?.(node, null);
     if (node >= this.#operator) return;

@@ -27,16 +27,20 @@ export interface ConnectionListener {
 export class Connection implements ByteSink {
   readonly frames = new FrameQueue();
   readonly #socket: Socket;
+  /** This is the same socket, or null with TLS. */
+  readonly #plain: PlainSocket | null;
   readonly #splitter = new FrameSplitter(helloLimit);
   #listener: ConnectionListener;
   #closed = false;
+  #isPaused = false;
 
   constructor(socket: Socket, listener: ConnectionListener) {
     this.#socket = socket;
+    this.#plain = socket instanceof PlainSocket ? socket : null;
     this.#listener = listener;
     socket.setNoDelay(true);
     socket.setKeepAlive(true, 5000);
-    if (socket instanceof PlainSocket) socket.onRead = (chunk) => this.#take(chunk);
+    if (this.#plain !== null) this.#plain.onRead = (chunk) => this.#take(chunk);
     // Readers get plain Uint8Arrays. A Buffer's `slice` returns a view, and a second class would slow all of them down.
     socket.on("data", (chunk: Buffer) => this.#take(new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.length)));
     socket.on("drain", () => this.flush());
@@ -50,7 +54,8 @@ export class Connection implements ByteSink {
   }
 
   /** Ends the handshake. From here on frames may be long, and go to `listener`. */
-  welcome(listener: ConnectionListener): void {
+  welcome(listener: ConnectionListener, isOfOneClient = false): void {
+    if (this.#plain !== null) this.#plain.hasOwnBuffers = !isOfOneClient;
     this.#splitter.limit = frameLimit;
     this.#listener = listener;
   }
@@ -64,13 +69,16 @@ export class Connection implements ByteSink {
 
   flush(): void {
     if (this.#closed) return this.frames.clear();
-    if (this.#socket.writableNeedDrain) return;
+    if (this.#plain?.isDirect !== true && this.#socket.writableNeedDrain) return;
     if (!this.frames.empty) this.frames.drain(this);
-    if (this.#socket.isPaused()) this.#socket.resume();
+    if (!this.#isPaused) return;
+    this.#isPaused = false;
+    this.#socket.resume();
   }
 
   /** Stops reading until the queued frames have left, which puts back pressure on the peer. */
   pauseReading(): void {
+    this.#isPaused = true;
     this.#socket.pause();
   }
 
@@ -94,7 +102,7 @@ export class Connection implements ByteSink {
 
   /** Bytes that cannot be written at once are copied, because the queue reuses its buffer. */
   write(source: Uint8Array, from: number, to: number): number {
-    const rest = this.#socket instanceof PlainSocket ? this.#socket.writeNow(source, from, to) : from;
+    const rest = this.#plain?.writeNow(source, from, to) ?? from;
     if (rest === to) return to;
     // `allocUnsafe` pools short buffers and clears nothing. A separate buffer would cost more than the copy.
     const copy = Buffer.allocUnsafe(to - rest);
@@ -111,8 +119,7 @@ export class Connection implements ByteSink {
   #take(chunk: Uint8Array): void {
     try {
       this.#splitter.push(chunk, this.#handle);
-      if (this.#listener.copiesFrames === true && !this.#splitter.incomplete && this.#socket instanceof PlainSocket)
-        this.#socket.rewind();
+      if (this.#listener.copiesFrames === true && !this.#splitter.incomplete) this.#plain?.rewind();
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error;
       this.close(error.message);

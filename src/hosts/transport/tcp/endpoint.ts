@@ -1,6 +1,7 @@
 /**
  * A node's TCP endpoint. It listens, dials, and keeps one connection to each node. Of two nodes the one with the higher
- * number dials, and dials again if the connection breaks. A peer that fails the handshake is disconnected.
+ * number dials, and dials again if the connection breaks. A peer that fails the handshake is disconnected. The clients of a load
+ * generator may also have connections of their own, which end with that of their node.
  */
 import { randomBytes } from "node:crypto";
 import * as net from "node:net";
@@ -9,6 +10,7 @@ import { DecodeError, Reader } from "../../../sdk/core/bytes.ts";
 import type { Crypto } from "../../../sdk/core/crypto.ts";
 import type { OptionValues } from "../../../sdk/core/option.ts";
 import { FrameQueue } from "../frames.ts";
+import { ClientLinks } from "./client-links.ts";
 import { Connection, type ConnectionListener } from "./connection.ts";
 import {
   challengeBytes,
@@ -21,6 +23,8 @@ import {
   withStored,
   writeAnswer,
   writeHello,
+  type ClientSlot,
+  type Hello,
 } from "./hello.ts";
 import { PlainSocket } from "./plain-socket.ts";
 
@@ -46,6 +50,20 @@ export interface EndpointSettings {
   readonly secure: Secure | null;
   /** With this, a node that dials in a replica's name must prove that it has that replica's key. Signers are nodes. */
   readonly crypto?: Crypto | undefined;
+  /** A replica accepts this many connections of single clients. Without it, it accepts none. */
+  readonly clientLimit?: ConnectionLimit;
+}
+
+export interface ConnectionLimit {
+  readonly connections: number;
+  /** A refusal names the limit with these words. */
+  readonly name: string;
+}
+
+/** Says why a handshake has failed. `refusal` is the other end's answer, if it gave one. */
+export interface Failure {
+  readonly reason: string;
+  readonly refusal?: string | undefined;
 }
 
 /** The PEM texts for mutual TLS. A peer without a certificate from this CA is refused. */
@@ -86,10 +104,13 @@ const backlogLimit = 64 * 2 ** 20;
 const replyLimit = 4 * 2 ** 20;
 
 const maxGateways = 64;
+/** All clients may dial a new leader at once. The kernel lowers this length of the listener's queue to its own limit. */
+const acceptQueue = 2 ** 14;
 
 const otherCluster = "another cluster, protocol, option, partitioning or version";
 
 export class Endpoint {
+  readonly clients = new ClientLinks();
   readonly #settings: EndpointSettings;
   readonly #listener: EndpointListener;
   /** The stored options as text, which is empty without any. */
@@ -121,7 +142,7 @@ export class Endpoint {
     const { host, port } = addresses[self]!;
     return new Promise((resolve, reject) => {
       server.once("error", reject);
-      server.listen(port, host, () => {
+      server.listen(port, host, acceptQueue, () => {
         server.off("error", reject);
         resolve((server.address() as net.AddressInfo).port);
       });
@@ -151,6 +172,19 @@ export class Endpoint {
     for (const node of nodes) this.#dial(node, firstRedial);
   }
 
+  /**
+   * Makes one attempt to connect a single client to a replica, and calls `ended` with its outcome. The connection takes frames at
+   * once, which follow its hello.
+   */
+  dialClient(node: number, client: ClientSlot, ended: (failure: Failure | null) => void): void {
+    const connection = this.#shakeHands(node, client, (failure) => {
+      if (failure === null) this.#welcomeClient(node, client, connection);
+      else this.clients.remove(node, client.slot);
+      ended(failure);
+    });
+    this.clients.add(node, client, connection);
+  }
+
   linked(node: number): boolean {
     return (this.#links[node] ?? null) !== null;
   }
@@ -165,14 +199,11 @@ export class Endpoint {
     // Each write wakes a process that competes for the cores. Clients come first, because they wait for nothing else.
     for (let node = this.#links.length - 1; node >= 0; node--) {
       const link = this.#links[node]!;
-      if (link === null || link.frames.empty) continue;
-      link.flush();
-      const behind = link.frames.length;
-      if (behind > backlogLimit && this.#settings.self < this.#settings.replicas)
-        link.close(`${backlogLimit / 2 ** 20} MiB behind`);
       // Replicas are never paused, because two of them could wait for each other forever.
-      else if (behind > replyLimit && node >= this.#settings.replicas) link.pauseReading();
+      if (link !== null) this.#flushLink(link, node >= this.#settings.replicas);
     }
+    // These come last, or thousands of writes would delay the messages for which the next replies wait.
+    this.clients.flush(this.#flushClient);
   }
 
   flushTo(node: number): void {
@@ -193,10 +224,23 @@ export class Endpoint {
   close(): void {
     this.#closed = true;
     this.#server?.close();
+    this.clients.closeAll();
     for (const connection of [...this.#unidentified, ...this.#links]) connection?.close(null);
   }
 
   // --- Helpers. ---
+
+  #flushLink(link: Connection, mayPause: boolean): void {
+    if (link.frames.empty) return;
+    link.flush();
+    const behind = link.frames.length;
+    if (behind > backlogLimit && this.#settings.self < this.#settings.replicas)
+      link.close(`${backlogLimit / 2 ** 20} MiB behind`);
+    else if (behind > replyLimit && mayPause) link.pauseReading();
+  }
+
+  readonly #flushClient = (link: Connection): void =>
+    this.#flushLink(link, this.#settings.self < this.#settings.replicas);
 
   #accept(socket: net.Socket): void {
     const { self, replicas, crypto, stored = {} } = this.#settings;
@@ -212,12 +256,18 @@ export class Endpoint {
           if (crypto!.verify(from, proof, bytes.subarray(start, end))) return welcome(from);
           return connection.close(`claims to be node ${from}, but does not have its key`);
         }
-        const { from, refusal } = this.#examine(new Reader(bytes, start, end));
+        const hello = readHello(new Reader(bytes, start, end));
+        const { from, refusal } = this.#examine(hello);
         connection.send((writer) => writeAnswer(writer, refusal));
         if (refusal !== null) return connection.close(this.#explained(refusal));
         if (from === probeNode) {
           connection.send((writer) => writer.raw(Buffer.from(JSON.stringify(stored))));
           return connection.close(null);
+        }
+        if (hello.client !== undefined) {
+          clearTimeout(timer);
+          this.clients.add(from, hello.client, connection);
+          return this.#welcomeClient(from, hello.client, connection);
         }
         if (crypto === undefined || from >= replicas) return welcome(from);
         const challenge = randomBytes(challengeBytes);
@@ -236,10 +286,12 @@ export class Endpoint {
     timer.unref();
   }
 
-  /** Reads a hello, and returns the peer's node number and any reason to refuse it. Throws a `DecodeError`. */
-  #examine(reader: Reader): { readonly from: number; readonly refusal: string | null } {
+  /** Returns the peer's node number, and any reason to refuse it. */
+  #examine({ from: said, to, fingerprint: theirs, client }: Hello): {
+    readonly from: number;
+    readonly refusal: string | null;
+  } {
     const { self, addresses, fingerprint } = this.#settings;
-    const { from: said, to, fingerprint: theirs } = readHello(reader);
     if (said === probeNode && to === self && Buffer.compare(theirs, fingerprint) === 0)
       return { from: said, refusal: null };
     const gateway = addresses.length + 2;
@@ -261,7 +313,17 @@ export class Endpoint {
                 : from === addresses.length
                   ? "another run is attached, and they come one at a time"
                   : "another operator is attached, and they come one at a time";
-    return { from, refusal };
+    return { from, refusal: refusal ?? (client === undefined ? null : this.#refusalOfClient(from)) };
+  }
+
+  #refusalOfClient(from: number): string | null {
+    const { self, addresses, replicas, clientLimit } = this.#settings;
+    if (clientLimit === undefined || self >= replicas || from < replicas || from >= addresses.length)
+      return `node ${from} has no clients here`;
+    const { connections, name } = clientLimit;
+    return this.clients.size < connections
+      ? null
+      : `node ${self} has ${connections} clients, and ${name} allows no more`;
   }
 
   #fingerprintOf(from: number, to: number): Uint8Array {
@@ -279,9 +341,7 @@ export class Endpoint {
 
   #dial(node: number, redial: number): void {
     if (this.#closed) return;
-    const { self, addresses, replicas, secure, crypto } = this.#settings;
-    const fingerprint = this.#fingerprintOf(self, node);
-    const { host, port } = addresses[node]!;
+    const { host, port } = this.#settings.addresses[node]!;
     const again = (wait: number): void => {
       if (!this.#closed) setTimeout(() => this.#dial(node, Math.min(redialGrowth * wait, lastRedial)), wait);
     };
@@ -289,32 +349,57 @@ export class Endpoint {
       queueMicrotask(() => this.#listener.missed(node, { host, port }, notFound));
       return again(redial);
     }
+    const connection = this.#shakeHands(node, undefined, (failure) => {
+      if (failure === null) return this.#welcome(node, connection, () => again(firstRedial));
+      if (!this.#closed) this.#listener.missed(node, { host, port }, failure.reason);
+      again(redial);
+    });
+  }
+
+  /** Connects and sends a hello. `ended` is called once, and must welcome the connection unless it gets a failure. */
+  #shakeHands(node: number, client: ClientSlot | undefined, ended: (failure: Failure | null) => void): Connection {
+    const { self, addresses, replicas, secure, crypto } = this.#settings;
+    const fingerprint = this.#fingerprintOf(self, node);
     let awaitsChallenge = false;
-    const connection = new Connection(connect({ host, port }, secure), {
+    let refusal: string | undefined;
+    const connection = new Connection(connect(addresses[node]!, secure), {
       received: (bytes, start, end) => {
         if (awaitsChallenge) {
           const signature = crypto!.sign(proofOf(bytes.subarray(start, end), self, node));
           connection.send((writer) => writer.raw(signature));
         } else {
-          const refusal = readAnswer(new Reader(bytes, start, end));
-          if (refusal !== null) throw new DecodeError(`refused: ${this.#explained(refusal)}`);
+          refusal = readAnswer(new Reader(bytes, start, end)) ?? undefined;
+          if (refusal !== undefined) throw new DecodeError(`refused: ${this.#explained(refusal)}`);
           awaitsChallenge = crypto !== undefined && self < replicas;
           if (awaitsChallenge) return;
         }
         clearTimeout(timer);
-        this.#welcome(node, connection, () => again(firstRedial));
+        ended(null);
       },
       closed: (reason) => {
         clearTimeout(timer);
         this.#unidentified.delete(connection);
-        if (!this.#closed) this.#listener.missed(node, { host, port }, reason ?? "closed by the other end");
-        again(redial);
+        ended({ reason: reason ?? "closed by the other end", refusal });
       },
     });
     this.#unidentified.add(connection);
     const timer = setTimeout(() => connection.close("ETIMEDOUT"), helloTimeout);
     timer.unref();
-    connection.send((writer) => writeHello(writer, { fingerprint, from: self, to: node }));
+    connection.send((writer) => writeHello(writer, { fingerprint, from: self, to: node, client }));
+    return connection;
+  }
+
+  #welcomeClient(node: number, { slot }: ClientSlot, connection: Connection): void {
+    this.#unidentified.delete(connection);
+    const listener: ConnectionListener = {
+      received: (bytes, start, end) => this.#listener.received(node, bytes, start, end),
+      closed: (reason) => {
+        this.clients.remove(node, slot);
+        if (reason !== null && !isAbsence(reason) && !this.#closed)
+          this.#listener.logged(`a client's connection with node ${node}: ${reason}: closed`);
+      },
+    };
+    connection.welcome(listener, true);
   }
 
   #welcome(node: number, connection: Connection, redial: (() => void) | null): void {
@@ -327,6 +412,7 @@ export class Endpoint {
       closed: (reason) => {
         if (this.#links[node] === connection) {
           this.#links[node] = null;
+          this.clients.close(node);
           if (reason !== null && !isAbsence(reason) && !this.#closed)
             this.#listener.logged(`node ${node}: ${reason}: connection closed`);
           if (!this.#closed) this.#listener.linked(node, false);
@@ -340,10 +426,15 @@ export class Endpoint {
   }
 }
 
+/** Parsing the certificates again for each of many clients would take longer than their handshakes. */
+const contexts = new WeakMap<Secure, tls.SecureContext>();
+
 const connect = ({ host, port }: Address, secure: Secure | null): net.Socket => {
   // By default Node gives each address of a name but the last 250 ms, less than a round trip between continents.
   const peer = { host, port, autoSelectFamilyAttemptTimeout: 2000 };
-  return secure === null ? new PlainSocket().connect(peer) : tls.connect({ ...peer, ...secure });
+  if (secure === null) return new PlainSocket().connect(peer);
+  if (!contexts.has(secure)) contexts.set(secure, tls.createSecureContext(secure));
+  return tls.connect({ ...peer, secureContext: contexts.get(secure)! });
 };
 
 /**

@@ -1,7 +1,7 @@
 /**
  * The handshake, which is the first frame in each direction. The dialer sends its cluster's fingerprint, its own node
  * number and the one that it expects. The listener accepts, or says why it refuses. If both hold replicas and have keys, the listener
- * then sends a random challenge, which the dialer signs.
+ * then sends a random challenge, which the dialer signs. A load generator that dials for a single client also says which one.
  */
 import { hash } from "node:crypto";
 import { DecodeError, Reader, Writer } from "../../../sdk/core/bytes.ts";
@@ -23,6 +23,16 @@ export interface Hello {
   readonly fingerprint: Uint8Array;
   readonly from: number;
   readonly to: number;
+  readonly client?: ClientSlot | undefined;
+}
+
+/**
+ * A connection serves the client numbers that equal `slot` modulo `slots`. That is one client, which has several numbers if
+ * it has several sessions. Numbers count only the clients of one load generator.
+ */
+export interface ClientSlot {
+  readonly slot: number;
+  readonly slots: number;
 }
 
 /** This many bytes of a fingerprint do not depend on stored options, so that a refusal can name them as its cause. */
@@ -40,20 +50,26 @@ export const readStored = (frame: Uint8Array): OptionValues => {
   }
 };
 
-export const writeHello = (writer: Writer, { fingerprint, from, to }: Hello): void => {
+export const writeHello = (writer: Writer, { fingerprint, from, to, client }: Hello): void => {
   writer.raw(magic);
   writer.byte(wireVersion);
   writer.raw(fingerprint);
   writer.uint(from);
   writer.uint(to);
+  if (client === undefined) return;
+  writer.uint(client.slot);
+  writer.uint(client.slots);
 };
 
 /** Throws a `DecodeError` if the peer is not a paxbench node of this wire version. */
 export const readHello = (reader: Reader): Hello => {
   expectMagic(reader);
   const hello = { fingerprint: reader.raw(fingerprintBytes), from: reader.uint(), to: reader.uint() };
+  if (reader.done) return hello;
+  const client = { slot: reader.uint(), slots: reader.uint() };
   reader.expectDone();
-  return hello;
+  if (client.slot >= client.slots) throw new DecodeError(`client ${client.slot} of ${client.slots}`);
+  return { ...hello, client };
 };
 
 /** A null `refusal` accepts the peer. */

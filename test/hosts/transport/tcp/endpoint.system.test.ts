@@ -158,7 +158,7 @@ test("who does not close its end, as a stopped process does not, is not waited f
 
 const frame = (content: Uint8Array): Uint8Array =>
   Buffer.concat([Buffer.from(Uint32Array.of(content.length).buffer), content]);
-const hello = (change: { fingerprint?: Uint8Array; from?: number; to?: number } = {}): Uint8Array => {
+const hello = (change = {}): Uint8Array => {
   const writer = new Writer();
   writeHello(writer, { fingerprint, from: 1, to: 0, ...change });
   return writer.copy();
@@ -208,9 +208,15 @@ describe("a peer that fails the handshake is disconnected with one log line, and
     ["a node that does not exist", frame(hello({ from: 9 })), /^log node 9 has no business here: closed$/],
     [
       "a hello with something behind it",
-      frame(Buffer.concat([hello(), Uint8Array.of(0)])),
+      frame(Buffer.concat([hello({ client: { slot: 0, slots: 1 } }), Uint8Array.of(0)])),
       /^log 1 bytes too many: closed$/,
     ],
+    [
+      "a client of a replica",
+      frame(hello({ client: { slot: 0, slots: 1 } })),
+      /^log node 1 has no clients here: closed$/,
+    ],
+    ["a client beyond its number", frame(hello({ client: { slot: 1, slots: 1 } })), /^log client 1 of 1: closed$/],
     ["a hello cut short", frame(hello().subarray(0, 15)), /^log cut off: closed$/],
   ];
 

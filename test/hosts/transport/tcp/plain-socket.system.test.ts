@@ -21,28 +21,32 @@ test("nothing is written at once before the connection stands, and its server cl
   await once(server, "close");
 });
 
-test("bytes arrive in order, written at once or after a wait, and stay as they are", async () => {
-  const { dialled, accepted } = await pair();
-  const random = createRandom(1, "bytes");
-  const sent = Uint8Array.from({ length: 2 ** 24 }, (_, i) => i ^ (i >> 8) ^ (i >> 16));
-  const chunks: Uint8Array[] = [];
-  accepted.resume().onRead = (chunk) => chunks.push(chunk);
-  let waited = 0;
-  for (let from = 0; from < sent.length;) {
-    // At first the other end reads nothing, so the system's buffers fill.
-    const to = Math.min(sent.length, from + 1 + random.below(2 ** (4 + random.below(14))));
-    const rest = dialled.writeNow(sent, from, to);
-    if (rest < to) dialled.write(sent.subarray(rest, to));
-    waited += to - rest;
-    from = to;
-    if (waited > 0) await new Promise(setImmediate);
-  }
-  dialled.end();
-  await once(accepted, "end");
-  expect(waited).toBeGreaterThan(0);
-  expect(waited).toBeLessThan(sent.length / 2);
-  expect(Buffer.compare(Buffer.concat(chunks), sent)).toBe(0);
-});
+test.each([true, false])(
+  "bytes arrive in order, written at once or after a wait, and stay as they are; own buffers: %s",
+  async (hasOwnBuffers) => {
+    const { dialled, accepted } = await pair();
+    accepted.hasOwnBuffers = hasOwnBuffers;
+    const random = createRandom(1, "bytes");
+    const sent = Uint8Array.from({ length: 2 ** 24 }, (_, i) => i ^ (i >> 8) ^ (i >> 16));
+    const chunks: Uint8Array[] = [];
+    accepted.resume().onRead = (chunk) => chunks.push(chunk);
+    let waited = 0;
+    for (let from = 0; from < sent.length;) {
+      // At first the other end reads nothing, so the system's buffers fill.
+      const to = Math.min(sent.length, from + 1 + random.below(2 ** (4 + random.below(14))));
+      const rest = dialled.writeNow(sent, from, to);
+      if (rest < to) dialled.write(sent.subarray(rest, to));
+      waited += to - rest;
+      from = to;
+      if (waited > 0) await new Promise(setImmediate);
+    }
+    dialled.end();
+    await once(accepted, "end");
+    expect(waited).toBeGreaterThan(0);
+    expect(waited).toBeLessThan(sent.length / 2);
+    expect(Buffer.compare(Buffer.concat(chunks), sent)).toBe(0);
+  },
+);
 
 test("a write to a connection that was reset is an error of the socket", async () => {
   const { dialled, accepted } = await pair();

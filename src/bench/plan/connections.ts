@@ -1,0 +1,62 @@
+/** Says where `--set connections` can take effect, and how many clients can have connections of their own. */
+import { limitOfFiles, limitOfPorts, limitOfReplica } from "../../hosts/runtime/processes/connection-limits.ts";
+import { linux, type Kernel } from "../../hosts/runtime/coordinator/machine.ts";
+import { UsageError } from "../../sdk/core/errors.ts";
+import { NeedsFlags } from "./flags.ts";
+import { askOf } from "./per-protocol.ts";
+import { layoutOf, type Plan, type Transport } from "./planned.ts";
+import { isProtocol } from "./subject.ts";
+
+const flag = "--set connections=per-client";
+
+/** `value` is the option as the user has set it, if they have. Throws a `UsageError`. */
+export const requireTcp = (value: string | undefined, transport: Transport): void => {
+  if (value === undefined || transport === "tcp") return;
+  const given = `--set connections=${value}`;
+  const message = `${given}: --transport ${transport} has no connections; allowed with --transport tcp`;
+  throw new NeedsFlags(message, { transport: "tcp" }, given);
+};
+
+/** Throws a `UsageError` if the plan's clients cannot have their own connections. */
+export const refuseConnections = (plan: Plan, kernel: Kernel = linux): void => {
+  const { harness, protocols, topology, typed, scenario, cluster } = plan;
+  if (harness.connections === "shared") return;
+  const system = protocols.find((subject) => !isProtocol(subject));
+  if (system !== undefined)
+    throw new UsageError(`${flag}: ${system.name} is another program; allowed with protocols of paxbench`).about(
+      "connections",
+      "protocol",
+    );
+  const noDelays = `${flag}: paxbench cannot delay the connections of single clients`;
+  if (topology !== null) {
+    const key = typed.sites === undefined ? "topology" : "sites";
+    throw new UsageError(`${noDelays}; allowed without --${key}`).about("connections", key);
+  }
+  if (scenario?.steps.some(({ fault }) => fault.type === "delay"))
+    throw new UsageError(`${noDelays}; allowed with a scenario that has no step delay`).about(
+      "connections",
+      "scenario",
+    );
+  // The machines of a running cluster have their own limits, and its nodes refuse the run.
+  if (cluster === null) refuseTooMany(plan, kernel);
+};
+
+const refuseTooMany = (plan: Plan, kernel: Kernel): void => {
+  const { harness, protocols, scenario, partitioning, replicas, clientsPerSite } = plan;
+  const { nodes } = layoutOf(plan);
+  const generators = harness.generators || 1;
+  const clients = replicas * clientsPerSite;
+  const askAll = scenario !== null || partitioning !== undefined || protocols.some(({ multicast }) => multicast);
+  const askOne = protocols.some((protocol) => askOf(harness, protocol) === "leader");
+  const atReplica = askAll || askOne ? clients : clientsPerSite;
+  const atGenerator = Math.ceil(clients / generators) * (askAll ? nodes : 1);
+  for (const [where, needed, limit] of [
+    ["a load generator", atGenerator, limitOfFiles(nodes + generators, kernel)],
+    ["a replica", atReplica, limitOfReplica(nodes + generators, kernel)],
+    ["a replica", atReplica, limitOfPorts(nodes + generators, kernel)],
+  ] as const)
+    if (needed > limit.connections)
+      throw new UsageError(
+        `--clients ${clientsPerSite} with ${flag}: ${where} needs ${needed} connections, but ${limit.name} allows ${limit.connections}; use fewer --clients`,
+      ).about("clients", "connections");
+};

@@ -1,0 +1,112 @@
+/**
+ * Gives each client of a load generator its own connections, for one run. A client dials the replicas that it usually asks
+ * before the load begins, and any other when it first needs it.
+ */
+import { FrameQueue } from "../../transport/frames.ts";
+import type { ClientLinks } from "../../transport/tcp/client-links.ts";
+import type { Failure } from "../../transport/tcp/endpoint.ts";
+import type { OwnConnections } from "../node/request-sender.ts";
+import type { ProcessRuntime } from "./process-runtime.ts";
+
+/**
+ * More handshakes at a time could overflow a listener's queue, and the kernel repeats a lost attempt only after a second.
+ * With TLS, thousands would also keep each other waiting until all of them time out.
+ */
+const maxHandshakes = 256;
+
+type Runtime = Pick<ProcessRuntime, "endpoint" | "turn" | "report" | "decline">;
+
+export class ClientConnections implements OwnConnections {
+  slots = 1;
+  readonly #runtime: Runtime;
+  readonly #links: ClientLinks;
+  readonly #lost = new FrameQueue();
+  /** The frames of the connections that wait for their handshake to begin, by `#keyOf`. */
+  readonly #waiting = new Map<number, FrameQueue>();
+  #handshakes = 0;
+  #onConnected: (() => void) | null = null;
+  #isClosed = false;
+
+  constructor(runtime: Runtime) {
+    this.#runtime = runtime;
+    this.#links = runtime.endpoint.clients;
+  }
+
+  frames(node: number, client: number): FrameQueue {
+    if (this.#isClosed) {
+      this.#lost.clear();
+      return this.#lost;
+    }
+    this.connect(node, client);
+    return this.#links.frames(node, client) ?? this.#waiting.get(this.#keyOf(node, client))!;
+  }
+
+  connect(node: number, client: number): void {
+    if (this.#isClosed || this.#links.has(node, client)) return;
+    const key = this.#keyOf(node, client);
+    if (!this.#waiting.has(key)) this.#waiting.set(key, new FrameQueue());
+    this.#dialWaiting();
+  }
+
+  onceConnected(then: () => void): void {
+    if (this.#handshakes === 0) then();
+    else this.#onConnected = then;
+  }
+
+  /** The run is over, so its clients must not dial again. */
+  close(): void {
+    this.#isClosed = true;
+    this.#waiting.clear();
+    this.#onConnected = null;
+    this.#links.closeAll();
+  }
+
+  #keyOf(node: number, client: number): number {
+    return node * this.slots + (client % this.slots);
+  }
+
+  #dialWaiting(): void {
+    if (this.#handshakes === maxHandshakes) return;
+    const { slots } = this;
+    for (const [key, frames] of this.#waiting) {
+      const [node, slot] = [Math.floor(key / slots), key % slots];
+      this.#waiting.delete(key);
+      this.#runtime.endpoint.dialClient(node, { slot, slots }, this.#onHandshake);
+      this.#links.frames(node, slot)!.append(frames.takeAll());
+      if (++this.#handshakes === maxHandshakes) return;
+    }
+  }
+
+  readonly #onHandshake = (failure: Failure | null): void => {
+    this.#handshakes--;
+    if (this.#isClosed) return;
+    // A client that lacks its connection would only time out, and the run would measure that.
+    const limit = failure?.refusal ?? limitBehind(failure?.reason);
+    if (limit === undefined) return this.#runtime.turn(this.#goOn);
+    this.close();
+    this.#runtime.decline(`--set connections=per-client: ${limit}; use fewer --clients`);
+  };
+
+  readonly #goOn = (): void => {
+    this.#dialWaiting();
+    const then = this.#onConnected;
+    if (then === null) return;
+    if (this.#handshakes > 0) return this.#reportProgress();
+    this.#onConnected = null;
+    then();
+  };
+
+  /** The coordinator gives up on a preparation that reports nothing, and many distant clients take a while to connect. */
+  #reportProgress(): void {
+    const { size } = this.#links;
+    const done = size - this.#handshakes;
+    if (done % maxHandshakes === 0) this.#runtime.report({ type: "prepared", done, count: size + this.#waiting.size });
+  }
+}
+
+/** Returns undefined for an error that has nothing to do with the number of connections. */
+const limitBehind = (code: string | undefined): string | undefined => {
+  if (code === "EMFILE") return "the clients have reached the limit of open files (ulimit -n)";
+  if (code === "ENFILE") return "the clients have reached the machine's limit of open files";
+  return code === "EADDRNOTAVAIL" ? "the clients have used up the range of local ports" : undefined;
+};
