@@ -2,15 +2,9 @@
  * How far protocols are from what Node can do: `npm run bench -- limit`. Each round pairs the limit, a program that only
  * moves packed frames, with one protocol at 3 and at 5 replicas, all over TCP with 2,040 requests outstanding.
  */
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { jobsOf } from "../../src/bench/run/experiment.ts";
-import { hostOf } from "../../src/bench/run/host.ts";
-import { runOn, type Job } from "../../src/bench/run/job.ts";
-import { resultOf } from "../../src/bench/run/result-of.ts";
-import { environmentNow } from "../../src/bench/result/environment.ts";
+import type { Job } from "../../src/bench/run/job.ts";
 import { inSlices, type Slices } from "../../src/hosts/runtime/coordinator/time-slices.ts";
 import { createRandom } from "../../src/sdk/core/random.ts";
 import { runDefaults } from "../../src/bench/plan/flags.ts";
@@ -19,6 +13,7 @@ import { spreadName } from "../../src/report/series/spread.ts";
 import type { RunResult } from "../../src/bench/result/result.ts";
 import { movePackedFrames } from "../support/packed-frames.ts";
 import { meanRatioText, ratioLegend, roundsOf, spreadText } from "../support/rounds.ts";
+import { runInSlices } from "../support/sliced-run.ts";
 
 const outstanding = 2040;
 /** ms. Five replicas of EPaxos on two cores take up to five seconds until V8 has compiled their code. */
@@ -49,19 +44,6 @@ const jobsWith = async (replicas: number): Promise<Job[]> => {
   return jobsOf(plan);
 };
 
-const saturate = async (job: Job, slices: Slices): Promise<RunResult> => {
-  const { plan, run } = job;
-  const scratch = mkdtempSync(join(tmpdir(), "paxbench-bench-"));
-  try {
-    const context = { scratch, slices, signal: new AbortController().signal, progress() {} };
-    const result = resultOf(plan, run, await runOn(await hostOf(plan, run), job, context), environmentNow("none"));
-    if (result.violations.length > 0) throw new Error(`${result.protocol}: ${result.violations[0]!.detail}`);
-    return result;
-  } finally {
-    rmSync(scratch, { recursive: true, force: true });
-  }
-};
-
 type Round = [limit: number, three: RunResult, five: RunResult];
 
 const count = roundsOf(flags.rounds, 2);
@@ -71,8 +53,8 @@ const rows: Record<string, object> = {};
 for (const [place, job] of withThree.entries()) {
   const tasks = [
     (slices: Slices) => movePackedFrames(outstanding, warmup, duration, slices),
-    (slices: Slices) => saturate(job, slices),
-    (slices: Slices) => saturate(withFive[place]!, slices),
+    (slices: Slices) => runInSlices(job, slices),
+    (slices: Slices) => runInSlices(withFive[place]!, slices),
   ];
   const rounds: Round[] = [];
   while (rounds.length < count) rounds.push((await Promise.all(inSlices<Round[number]>(tasks, random))) as Round);
