@@ -116,8 +116,8 @@ interface EmptyTurn {
 
 const turnInThreads: EmptyTurn = { items: 40, maxMicros: 100 };
 const turnOverTcp: EmptyTurn = { items: 128, maxMicros: 500 };
-/** A request on a client's own connection takes a read and a write, which cost about a quarter of an empty turn. */
-const itemsOfOwnRequest = 32;
+/** A request on a client's own connection takes a read and a write, which cost about a third of an empty turn. */
+const itemsOfOwnRequest = 40;
 
 /** Estimates the same share for a live node, where the kernel reports only the sum of all work. */
 const liveShare = ({ done, cpuMs }: Node, { transport, connections }: Observed, isReplica: boolean): number => {
