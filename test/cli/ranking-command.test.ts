@@ -21,7 +21,7 @@ const partsOf = (line: string | null) => line?.match(/about (.*?): (paxbench .*)
 
 test.each<[string, Partial<RunResult>, Partial<RunFlags>, string, string]>([
   ["run", {}, {}, "70 s", "run --paired --repeat 3 --duration 1s"],
-  ["run --duration=10s", {}, {}, "3 minutes", "run --duration=10s --paired --repeat 3"],
+  ["run --duration=10s", {}, {}, "70 s", "run --paired --repeat 3 --duration 1s"],
   // A plan has set the duration.
   ["sweep --plan p", { durationMs: 2000 }, { duration: "2s" }, "80 s", "sweep --plan p --paired --repeat 3"],
   [

@@ -1,6 +1,7 @@
 /** The terminal and runs.csv show everything that makes a comparison unequal. */
 import { parse } from "csv-parse/sync";
 import { expect, test } from "vitest";
+import { answerOfRun, answersOf } from "../../src/report/terminal/answer.ts";
 import { saturationSummary } from "../../src/report/terminal/saturation-summary.ts";
 import { summary } from "../../src/report/terminal/summary.ts";
 import { sweepSummary } from "../../src/report/terminal/sweep-summary.ts";
@@ -97,13 +98,14 @@ test("tolerance gets no remark if it differs only with the number of replicas, o
 });
 
 test("reads that took another path are counted", () => {
-  const text = summary([
+  const runs = [
     run(0, { readBy: "lease", readPaths: { index: 50, lease: 1950 } }),
     run(1, { readBy: "lease", readPaths: { lease: 7 } }),
-  ]);
+  ];
+  const text = summary(runs, answerOfRun(answersOf(resultOf(...runs))));
   expect(text).toMatch(/^reads by path +index +lease\n.*\nprotocol-0 +50 +1,950\nprotocol-1 +0 +7$/m);
   expect(text.split("\n").filter((line) => line.startsWith("!"))).toEqual([
-    "! protocol-0: of 2,000 lease reads, 50 (2.50 %) became ReadIndex reads",
+    "! 2.5 % of reads went by index instead of lease: Protocol A.",
   ]);
   expect(summary([run(0, { readBy: "log", readPaths: { log: 7 } })])).not.toContain("by path");
 });

@@ -64,8 +64,8 @@ describe("the question", () => {
   test("of a plan is the title of every output, and its measure decides", () => {
     const result = decidedBy("response.p99", overConflicts(run(0), run(1)));
     result.sweep.question = "Whose tail is the shortest?";
-    const [, sentence] = said(result);
-    expectTexts([sentence], /p99.*Protocol A.* 158\sms/);
+    const [sentence] = said(result);
+    expectTexts([sentence], /Protocol A.*p99.* 23 %/);
     for (const text of outputsOf(result)) {
       expect(text).toMatch(/^(# |\n<h1>)?Whose tail is the shortest\?/);
       expectInOrder(text, sentence);
@@ -182,7 +182,7 @@ describe("what matters most comes first", () => {
   test("an incomplete result says so first, and names no winner where a protocol is missing", () => {
     const runs = overConflicts(run(0), run(1), run(2)).filter((_, index) => index !== 3);
     const result = { ...decidedBy(undefined, runs), incomplete: true };
-    expect(verdicts(result)).toEqual([{ doubt: "missing" }]);
+    expect(verdicts(result)).toMatchObject([{ best: "A" }, { doubt: "missing" }]);
     expect(answerOf(result).parts[0].table.cells[1]).toEqual(["Protocol A", "*93.5", "–"]);
     for (const text of outputsOf(result)) expectInOrder(text, "Incomplete", said(result)[0]);
   });
@@ -284,20 +284,20 @@ test("a table with one row has no marks", () => {
 
 test("a sweep over clients shows throughput beside latency, and names the plan in which it saturates", () => {
   const runs = [1, 2].flatMap((clients) => [0, 1].map((id) => run(id, { varied: { clients } })));
-  const { parts, alerts } = answerOf(decidedBy("siteMean.p99", runs));
+  const { parts, notes } = answerOf(decidedBy("siteMean.p99", runs));
   expect(parts.map(({ table }) => table.cells[1][1])).toEqual(["*12,345", "*179"]);
-  expect(alerts).toEqual([{ kind: "unbounded", text: expect.stringContaining("--plan client-saturation") }]);
+  expect(notes).toEqual([{ level: "remark", text: expect.stringContaining("--plan client-saturation") }]);
 });
 
 test.each([
-  [true, "replica", ["borrowedCosts"]],
+  [true, "replica", ["remark"]],
   [true, "latency", []],
   [false, "replica", []],
-])("costs that are borrowed: %s, with the limit %s, give the alerts %j", (borrowed, by, kinds) => {
+])("costs that are borrowed: %s, with the limit %s, give notes of the levels %j", (borrowed, by, levels) => {
   const costs = { name: "x", source: "y", micros: { inputs: 0 }, borrowed };
   const runs = [0, 1].map((id) => run(id, { costs, limit: { by, detail: "" } }));
-  const { alerts } = answerOf(resultOf(...runs));
-  expect(alerts).toEqual(kinds.map((kind) => ({ kind, text: expect.stringContaining("--plan capacity") })));
+  const { notes } = answerOf(resultOf(...runs));
+  expect(notes).toEqual(levels.map((level) => ({ level, text: expect.stringContaining("--plan capacity") })));
 });
 
 test("a terminal gets only the answer, and --verbose all tables before it", () => {
@@ -316,13 +316,11 @@ test("a plan's question gives way, with an alert, if the runs lack its measure",
   expectTexts([answer.question, ...alertsIn(answer)], /mean latency.*conflict rate/, /commitsPerSec/);
 });
 
-test("a single series with a peak gets its range, and a title names its key in words", () => {
+test("a single series gets no sentence that repeats its cells, and a title names its key in words", () => {
   const runs = [100, 400, 200].map((throughputOpsPerSec, at) =>
     run(0, { throughputOpsPerSec, varied: { phase2Quorum: at + 1 } }),
   );
   const result = decidedBy("throughput", runs);
-  expect(said(result)).toEqual([
-    "The throughput of Protocol A lies between 100 ops/s with phase-2 quorums of 1 and 400 ops/s with phase-2 quorums of 2.",
-  ]);
+  expect(said(result)).toEqual([]);
   expectTexts([answerOf(result).question, sectionsOf(sourceOf(result))[0].title], /phase-2 quorum/, /phase2Quorum/);
 });

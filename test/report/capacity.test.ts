@@ -1,8 +1,7 @@
 import { expect, test } from "vitest";
-import { isDoubt } from "../../src/report/findings/alerts.ts";
 import { answersOf } from "../../src/report/terminal/answer.ts";
 import { simulation } from "../support/kinds.ts";
-import { ordersIn, resultOf, sectionsOf, sourceOf } from "./fixture.ts";
+import { isDoubt, stretchesIn, resultOf, sectionsOf, sourceOf } from "./fixture.ts";
 import { around, pairedRuns } from "./live-runs.ts";
 
 const vary = [
@@ -28,7 +27,7 @@ const sweepLimited = (by) => {
 test("the report names the winner of each load", simulation, () => {
   const result = sweepLimited("replica");
   const [{ answer, figures }] = sectionsOf(sourceOf(result, []));
-  expect(ordersIn(answer)).toEqual(["A against B: ahead ahead", "A against B: ahead behind"]);
+  expect(stretchesIn(answer)).toEqual(["A at 1 8", "A at 1", "B at 8"]);
   expect(figures.slice(0, 5).map(({ name }) => name)).toEqual([
     "latency-over-throughput-by-clients",
     "paired-throughput-by-clients",
@@ -47,9 +46,9 @@ test("the report names the winner of each load", simulation, () => {
 
 test("curves that no replica has limited show no capacity", () => {
   const result = sweepLimited("generator");
-  const [{ alerts, capacities }] = answersOf(result);
-  expect([alerts.filter(isDoubt), capacities]).toEqual([
-    [{ kind: "warning", text: expect.stringMatching(/generator.*clients=8/) }],
+  const [{ notes, capacities }] = answersOf(result);
+  expect([notes.filter(isDoubt), capacities]).toEqual([
+    [{ level: "doubt", kind: "warning", text: expect.stringMatching(/generator.*clients=8/) }],
     undefined,
   ]);
 });

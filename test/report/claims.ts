@@ -1,10 +1,9 @@
 /** Checks the values behind an answer against the runs. It computes them without any code of the report. */
 import type { ResultFile, RunResult } from "../../src/bench/result/result.ts";
 import type { Answer, Part } from "../../src/report/findings/answer.ts";
-import type { PairOrder } from "../../src/report/findings/pair.ts";
 import type { Point as Named } from "../../src/report/findings/points.ts";
-import { leadIn, type Standing } from "../../src/report/findings/rank.ts";
-import type { Sentence } from "../../src/report/findings/sentences.ts";
+import { leadIn, runnersUp, type Standing } from "../../src/report/findings/rank.ts";
+import { maxStretches } from "../../src/report/findings/sentences.ts";
 
 /** This has the runs of each series by its name. */
 interface Point {
@@ -63,20 +62,16 @@ export function checkClaims({ parts, isMap, isUnranked }: Answer, result: Result
       "no winner",
       runs.every(({ simulated, repeat }) => !simulated && repeat === 0),
     );
-  for (const { sentences } of parts) {
-    claim("two sentences", sentences.length <= 2);
-    for (const { standing, pair, extremes } of sentences) {
-      if (pair) checkPair(pair, sweep!.measure!, claim);
-      else if (extremes) checkExtremes(extremes, sweep!.measure!, claim);
-      else checkStanding(standing!, sweep!.measure!, claim);
-    }
-  }
+  const isAboutTail = ({ all }: Standing) => sweep!.measure!.endsWith("mean") && all[0]?.measure.name.includes("p99");
+  for (const { stretch = [] } of parts.flatMap(({ sentences }) => sentences))
+    for (const standing of stretch)
+      checkStanding(standing, isAboutTail(standing) ? "siteMean.p99" : sweep!.measure!, claim);
   const panels = series > 1 && !isMap ? parts.filter(({ isExtra }) => !isExtra) : [];
   for (const [panel, part] of panels.entries()) {
     const own = runs.filter(({ varied }) => varied!["batch"] === batches[panel]);
     const columns = [...Map.groupBy(own, ({ varied }) => varied![key])].sort(([a], [b]) => +a! - +b! || 0);
     const marks = columns.map(([, some], index) => checkColumn(part, index, some, runs, sweep!.measure!, claim));
-    checkLastWord(part, columns.at(-1)![0], marks.at(-1)!, sweep!.measure!, claim);
+    if (!isUnranked) checkWords(part, new Map(columns.map(([x], index) => [x, marks[index]!])), claim);
   }
   return { checked, wrong };
 }
@@ -101,43 +96,7 @@ function checkStanding(standing: Standing, measure: string, claim: Claim): void 
   if (lead === null) return;
   const second = rest.find((name) => !best.includes(name))!;
   const ratio = valueOf(point, first!, measure) / valueOf(point, second, measure);
-  claim("runner-up", lead.next.some(({ name }) => name === second) && Math.abs(lead.ratio / ratio - 1) < 0.01);
-}
-
-function checkExtremes(extremes: Sentence["extremes"], measure: string, claim: Claim): void {
-  const [low, high] = extremes.map(({ point, one }) => valueOf(pointOf(point), one.name, measure));
-  claim(
-    "extremes",
-    low <= high && [low, high].every((value, at) => Math.abs(extremes[at].one.spread.median / value - 1) < 1e-6),
-  );
-}
-
-function checkPair({ sides, orders }: PairOrder, measure: string, claim: Claim): void {
-  const [[a], [b]] = sides;
-  const names = sides.flat();
-  const pairs = names.flatMap((one, index) => names.slice(0, index).map((other) => [one, other] as const));
-  for (const { point: named, order, ratios } of orders) {
-    const point = pointOf(named);
-    const isMeasured = point.runs.has(a!) && point.runs.has(b!);
-    const isOpen =
-      !isMeasured || isUnrankable({ runs: new Map([a!, b!].map((name) => [name, point.runs.get(name)!])) });
-    const hasNoWinner = () =>
-      !isOpen && !isSurelyAhead(point, a!, b!, measure) && !isSurelyAhead(point, b!, a!, measure);
-    const holds = {
-      ahead: () => !isOpen && isAhead(point, a!, b!, measure),
-      behind: () => !isOpen && isAhead(point, b!, a!, measure),
-      level: () => !isOpen && pairs.every((two) => isLevel(point, ...two, measure, "possibly")),
-      close: () => hasNoWinner() && !pairs.every((two) => isLevel(point, ...two, measure, "surely")),
-      unranked: () => isOpen,
-    };
-    claim(`pair ${order}`, holds[order]());
-    if (order === "unranked") continue;
-    const expected = valueOf(point, a!, measure) / valueOf(point, b!, measure);
-    claim(
-      "margin",
-      ratios.some((ratio) => Math.abs(ratio / expected - 1) < 0.01),
-    );
-  }
+  claim("runner-up", runnersUp(standing).some(({ name }) => name === second) && Math.abs(lead / ratio - 1) < 0.01);
 }
 
 /** Each series is in one row, and its cell has the median of its `runs`. Returns the marks of the ranked series by title. */
@@ -183,18 +142,19 @@ function checkMarks(marks: Marks, point: Point, measure: string, claim: Claim): 
   }
 }
 
-/** The last sentence names what the last column marks. It may only be left out if that column has no winner. */
-function checkLastWord({ table, sentences }: Part, x: unknown, marks: Marks, measure: string, claim: Claim): void {
-  const standing = sentences.at(-1)?.standing;
-  const shown = new Set(marks.values());
-  const inPair = sentences.flatMap(({ pair }) => pair?.sides.flat() ?? []);
-  const isNamed = [...marks].some(([title, mark]) => mark === "*" && inPair.some((name) => name.includes(title)));
-  const matters = typeof x === "number" && measure !== "longestStall" && !isNamed;
-  if (standing === undefined)
-    return claim("no last point", !matters || !shown.has("*") || !shown.has("") || shown.has("~"));
-  const best = table!.cells.length > 2 ? standing.best.map(({ runs }) => runs[0]!.title) : [];
-  const isMarked = [...marks].every(([title, mark]) => (mark !== "") === best.includes(title));
-  claim("last point", isMarked && (table!.cells[0]!.length === 2 || standing.point.x === x));
+/** The sentences name what the columns mark. A column with marks may only be left out after the last of many stretches. */
+function checkWords({ table, sentences }: Part, columns: ReadonlyMap<unknown, Marks>, claim: Claim): void {
+  const said = sentences.flatMap(({ stretch = [] }) => stretch);
+  for (const [x, marks] of columns) {
+    const standing = said.find(({ point }) => point.x === x);
+    const best = table!.cells.length > 2 ? standing?.best.map(({ runs }) => runs[0]!.title) : [];
+    if (best === undefined) claim("left out", sentences.length > maxStretches || ![...marks.values()].includes("*"));
+    else
+      claim(
+        "marked point",
+        [...marks].every(([title, mark]) => (mark !== "") === best.includes(title)),
+      );
+  }
 }
 
 /** The machine's speed decides a live run that has no distances, or that a CPU limits. */

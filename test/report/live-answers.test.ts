@@ -5,6 +5,8 @@ import { leadOf, sampleOf } from "../../src/bench/result/lead.ts";
 import type { RunResult } from "../../src/bench/result/result.ts";
 import { spoken } from "../../src/report/figures/labels.ts";
 import { siteMeanMeasure } from "../../src/report/series/measures.ts";
+import { namedSeries } from "../../src/report/series/named-runs.ts";
+import { mainNotesOn } from "../../src/report/series/notes.ts";
 import { doubtsIn } from "../../src/report/series/subtitle.ts";
 import { answerOfRun, answersOf } from "../../src/report/terminal/answer.ts";
 import { briefSummary } from "../../src/report/terminal/brief.ts";
@@ -42,16 +44,18 @@ test(
 );
 
 const notesOn = (runs: readonly RunResult[], measure?: string): string[] =>
-  answerOf(runs, measure).alerts.flatMap(({ kind, text }) => (kind === "cores" ? text : []));
+  answerOf(runs, measure).notes.flatMap(({ text }) => (/ cores?\b/.test(text) ? text : []));
 
 const withCores = (cores: number) => ({ machine: { cores, usedCores: 1, ownCores: 1 } });
 
 describe("the cores of the replicas", () => {
   const { sites, latencyMs, environment } = run(0);
+  const nodes = [0, 1, 2, 3, 4].map((replica) => ({ replica, cpu: 0.3 }));
+  const work = { replicas: nodes, loads: [{ cpu: 0.3 }] };
   const started = { ...environment, scheduling: "ordinary" } as const;
 
   test.each<[string, Partial<RunResult>, RegExp | null]>([
-    ["five replicas and a generator on two cores", {}, /share 2 cores.*total work.*--replica-cpu/],
+    ["five replicas and a generator on two cores", { work }, /share 2 cores.*total work.*--replica-cpu/],
     ["five replicas and a generator on five cores", withCores(5), /share 5 cores/],
     ["a core for each", withCores(6), null],
     ["a running cluster", { machine: null }, null],
@@ -79,7 +83,10 @@ describe("the cores of the replicas", () => {
       comparisonSummary(compareResults(a!, b!), a!, b!),
     ];
     for (const output of outputs) expect(output).toMatch(/share\s+2\s+cores/);
-    expect([sharedCoresNote(runs), slowCoresNote([localRun(0, 1, { replicaCpu: 0.2 })])]).toMatchSnapshot();
+    expect([
+      sharedCoresNote(runs.map((one) => ({ ...one, work }))),
+      slowCoresNote([localRun(0, 1, { replicaCpu: 0.2 })]),
+    ]).toMatchSnapshot();
   });
 
   test("are not named for a single protocol", () => expect(notesOn([localRun(0, 1)])).toEqual([]));
@@ -99,8 +106,8 @@ const whereShown = (result): string[] => {
     pipe: sweepSummary(result, "full") + summary(point),
     "verbose sweep": sweepSummary(result, "verbose"),
     "verbose run": summary(point, undefined, "verbose"),
-    answer: section!.answer!.alerts.map(({ text }) => text).join(),
-    figure: doubtsIn(section!.setting).join(),
+    answer: section!.answer!.notes.map(({ text }) => text).join(),
+    figure: doubtsIn(section!.setting, mainNotesOn(namedSeries(section!.setting))).join(),
     csv: section!.tables.map(csvOfTable).join(),
   };
   return Object.entries(texts).flatMap(([place, text]) =>

@@ -16,7 +16,7 @@ import {
   decidedBy,
   figuresOf,
   noLatency,
-  ordersIn,
+  stretchesIn,
   resultOf,
   run,
   sectionsOf,
@@ -114,7 +114,7 @@ describe("a report of paired runs", () => {
     expect(verdicts(folder(three))).toEqual(smallLead);
     expect(verdicts(folder(unpaired(three)))).toEqual([{ best: "A,B,C" }]);
     const result = { ...pairedSweep(), sweep: { ...pairedSweep().sweep!, versus: ["protocol-1", "protocol-0"] } };
-    expect(ordersIn(answersOf(result)[0]!)).toEqual(["B against A: ahead close behind"]);
+    expect(stretchesIn(answersOf(result)[0]!)).toEqual(["B at 0", "noise at 0.2", "A at 0.4"]);
   });
 
   test("follows the ratios where another group of clusters had a faster machine", () => {
@@ -209,7 +209,7 @@ describe("unpaired live runs", () => {
     const runs = [localRun(0, 1, changes), localRun(1, 3, changes)];
     expect(verdicts(folder(runs))).toEqual([{ doubt: "singleRun" }]);
     const answers = answersOf(resultOf(...runs));
-    expect(answers[0]!.alerts).toContainEqual({ kind: "remedy", text: expect.stringContaining(flag) });
+    expect(sectionsOf(folder(runs))[0]!.answer!.remedy).toContain(flag);
     expect(summary(runs).split(flag)).toHaveLength(2);
     // The command's last line has the flags.
     expect(summary(runs, answerOfRun(answers))).not.toContain(flag);
@@ -227,7 +227,7 @@ describe("unpaired live runs", () => {
       [0, 1].map((one) => localRun(one, one === i ? 3 : 1, { varied: { conflict } })),
     );
     const source = sourceOf({ ...pairedSweep(), runs });
-    expect(ordersIn(answersOf(source.result)[0]!)).toEqual([]);
+    expect(stretchesIn(answersOf(source.result)[0]!)).toEqual(["singleRun at 0.4"]);
     expect(sectionsOf(source)[0]!.tables.find(({ name }) => name === "crossings-by-conflict").rows).toEqual([]);
     expect(sweepSummary(source.result).split(/single runs/)).toHaveLength(2);
   });

@@ -7,20 +7,21 @@ import { expectTexts } from "../support/texts.ts";
 import { resultOf } from "./fixture.ts";
 import { localRun } from "./live-runs.ts";
 
-/** Returns the alerts that name the flag, in a sweep in which only the second protocol may split its batches. */
+/** Returns the notes that name the flag, in a sweep in which only the second protocol may split its batches. */
 const notesIn = (key, changes, asked = {}) => {
   const values = key === "conflict" ? [0.2, 1] : [1, 8];
   const runs = values.flatMap((value) =>
-    [0, 1].map((protocol) =>
+    [0, 1, 0, 1].map((protocol, index) =>
       localRun(protocol, 1, {
+        repeat: Math.floor(index / 2),
         varied: { [key]: value },
         limit: { by: "replica", detail: "" },
         ...(protocol === 1 && { splitsBatches: true, ...changes }),
       }),
     ),
   );
-  const [{ alerts }] = answersOf({ ...resultOf(...runs), sweep: { vary: [{ key, values }], ...asked } });
-  return alerts.flatMap(({ kind, text }) => (kind === "split" ? text : []));
+  const [{ notes }] = answersOf({ ...resultOf(...runs), sweep: { vary: [{ key, values }], ...asked } });
+  return notes.flatMap(({ text }) => (text.includes("split=") ? text : []));
 };
 
 test("a saturated live sweep over conflicts or clients, and a capacity, name splitting and its flag", () => {

@@ -1,9 +1,12 @@
 /** An answer has all runs of its command, marks that mean one thing, and the assumptions that decide it. */
 import { describe, expect, test } from "vitest";
+import { compareResults } from "../../src/bench/result/comparison.ts";
 import { page } from "../../src/report/page/page.ts";
 import { inBrief } from "../../src/report/paper/caption.ts";
 import { answerOfRun, answerScreen, answersOf } from "../../src/report/terminal/answer.ts";
-import { decidedBy, resultOf, run, sectionsOf, sourceOf, verdictsIn } from "./fixture.ts";
+import { comparisonSummary } from "../../src/report/terminal/comparison-summary.ts";
+import { summary } from "../../src/report/terminal/summary.ts";
+import { decidedBy, resultOf, run, sectionsOf, sourceOf, stretchesIn, verdictsIn } from "./fixture.ts";
 import { localRun } from "./live-runs.ts";
 
 const partOf = (result) => answersOf(result)[0].parts.at(-1);
@@ -45,9 +48,8 @@ describe("with one series level with the best, one undecided and one behind", ()
   test("no sentence names a winner beside the pair, and the table gives the remedy", () => {
     const versus = [run(0).protocol, run(3).protocol];
     const { sentences, table } = partOf({ ...result, sweep: { ...result.sweep, versus } });
-    expect(sentences.map(({ pair, standing }) => [pair?.orders.length, standing])).toEqual([
-      [2, undefined],
-      [undefined, undefined],
+    expect(sentences.map(({ text }) => text)).toEqual([
+      "At 0 and 100 % conflicts, Protocol A has the higher throughput, 20.2 times as much as Protocol D.",
     ]);
     expect(table.notes.at(-1)).toMatch(/^~.*--repeat/);
   });
@@ -58,27 +60,29 @@ test("a pair can be level at one point, and too close to call at another", () =>
     [...repeats(0, 100, 101, 102), ...rival].map((one) => ({ ...one, varied: { conflict } })),
   );
   const result = decidedBy("throughput", runs);
-  const { sentences } = partOf({ ...result, sweep: { ...result.sweep, versus: [run(0).protocol, run(1).protocol] } });
-  expect(sentences[0].pair.orders.map(({ order }) => order)).toEqual(["level", "close"]);
-  expect(sentences[0].text).toBe(
-    "The throughput of Protocol A is level with that of Protocol B at 0 % conflicts, and undecided at 100 % conflicts.",
-  );
+  expect(stretchesIn(answersOf(result)[0])).toEqual(["A,B at 0", "noise at 1"]);
 });
 
-test("a pair that is decided nowhere gets no sentence", () => {
-  const result = decidedBy("throughput", overConflicts([...repeats(0, 100, 101, 102), ...repeats(1, 50, 70, 140)]));
-  expect(partOf(result).sentences.filter(({ pair }) => pair)).toEqual([]);
-});
-
-test("among values without an order, the pair has the margins of all, and the last is not singled out", () => {
-  const runs = Object.entries({ near: 200, far: 400 }).flatMap(([leader, rival]) =>
+test("values without an order form one stretch, even if they are not neighbours", () => {
+  const runs = Object.entries({ near: 200, middle: 50, far: 400 }).flatMap(([leader, rival]) =>
     [100, rival].map((throughputOpsPerSec, id) => run(id, { throughputOpsPerSec, varied: { leader } })),
   );
-  const [first, ...others] = partOf(decidedBy("throughput", runs)).sentences;
-  expect(first.text).toMatch(/^The throughput of Protocol B is 2 to 4 times as high as that of Protocol A/);
-  expect(others.map(({ text }) => text)).toEqual([
-    "The throughput lies between 100 ops/s (Protocol A) and 400 ops/s (Protocol B).",
+  expect(partOf(decidedBy("throughput", runs)).sentences.map(({ text }) => text)).toEqual([
+    "With the leader in near and far, Protocol B has the higher throughput, 2 to 4 times as much as Protocol A.",
+    "With the leader in middle, Protocol A has the higher throughput, 2 times as much as Protocol B.",
   ]);
+});
+
+test("one sentence says where the p99 has another winner than the mean", () => {
+  const runs = [100, 400, 500].flatMap((p99, conflict) =>
+    [0, 1].map((id) => {
+      const { latencyMs, sites } = run(id, { siteCount: 1 });
+      const own = { ...latencyMs, response: { ...latencyMs.response, p99: id === 0 ? p99 : 200, count: 1e9 } };
+      const varied = { conflict: conflict / 2 };
+      return run(id, { siteCount: 1, latencyMs: own, sites: [{ ...sites[0], latencyMs: own }], varied });
+    }),
+  );
+  expect(partOf(decidedBy("response.mean", runs)).sentences.map(({ text }) => text)).toMatchSnapshot();
 });
 
 test("scenarios keep the order of their plan", () => {
@@ -195,6 +199,18 @@ test.each([
     inBrief(section.setting),
   ];
   expect(outputs.map((parts) => parts.join(" ").includes(text))).toEqual(outputs.map(() => isStated));
+});
+
+test("compare says that the protocols react to a failure at different times, and run says it once", () => {
+  const [a, b] = detecting(1000, 2000).map((own, id) => [run(id, own)]);
+  const ofRun = summary([...a, ...b], answerOfRun(answersOf(resultOf(...a, ...b))));
+  for (const text of [comparisonSummary(compareResults(a, b), a, b), ofRun])
+    expect(text.replaceAll(/\s+/g, " ").match(/after 2 to 3 s/g)).toHaveLength(1);
+});
+
+test("the answer of a simulated sweep over sizes says that they cost nothing", () => {
+  const runs = [16, 4096].flatMap((valueBytes) => [0, 1].map((id) => run(id, { varied: { valueBytes } })));
+  expect(answerScreen(decidedBy(undefined, runs))).toContain("size of values costs nothing");
 });
 
 test.each([

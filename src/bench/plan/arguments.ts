@@ -7,3 +7,10 @@ export const withoutFlags = (words: readonly string[], names: readonly string[])
   words.filter((word, at) =>
     names.every((name) => word.split("=")[0] !== `--${name}` && (words[at - 1] !== `--${name}` || name === "watch")),
   );
+
+/** These change only what a command prints and draws. */
+const switches = ["--json", "--no-report", "--quiet", "--verbose"];
+
+/** Returns the arguments that say what to measure. The folder of `--out` is taken. */
+export const withoutOutput = (words: readonly string[]): string[] =>
+  withoutFlags(words, ["out", "jobs"]).filter((word) => !switches.includes(word));

@@ -26,13 +26,23 @@ export const loadKeys: readonly string[] = ["clients", "rate"];
 /** A sweep over one of these shows nothing unless something can saturate. */
 export const scalingKeys: readonly string[] = [...loadKeys, "partitions"];
 
-/** Returns true if the run is a simulated step of scaling in which neither CPUs nor links have a finite capacity. */
-export const cannotSaturate = ({ simulated, costs, links, faults, varied = {} }: RunResult): boolean =>
+/** A sweep over one of these shows nothing unless bytes cost time. */
+export const sizeKeys: readonly string[] = ["valueBytes", "fieldBytes"];
+
+/** Returns true if the run is a simulated step along one of the keys, and neither CPUs nor links have a finite capacity. */
+const isFreeAlong = (keys: readonly string[], { simulated, costs, links, faults, varied = {} }: RunResult): boolean =>
   simulated &&
   !costs &&
   links === undefined &&
   !faults?.injected.slow &&
-  scalingKeys.some((key) => Object.hasOwn(varied, key));
+  keys.some((key) => Object.hasOwn(varied, key));
+
+export const cannotSaturate = (run: RunResult): boolean => isFreeAlong(scalingKeys, run);
+
+export const freeBytes =
+  "the size of values costs nothing in a simulation that has neither --costs nor a topology with a bandwidth (mbps)";
+
+export const hasFreeBytes = (run: RunResult): boolean => isFreeAlong(sizeKeys, run);
 
 /**
  * Simulated clients without pauses can travel in waves that no noise breaks up. Where a busy replica takes many inputs
@@ -75,7 +85,7 @@ function sitesNote(series: readonly NamedRuns[]): string[] {
 }
 
 /** Returns the ways in which the runs have different clients. */
-export const clientsNote = (series: readonly NamedRuns[]): string[] => [...sitesNote(series), ...loadNote(series)];
+const clientsNote = (series: readonly NamedRuns[]): string[] => [...sitesNote(series), ...loadNote(series)];
 
 export const lockstepNote = (series: readonly NamedRuns[]): string[] =>
   noteOn(
@@ -97,8 +107,6 @@ export interface Caveat {
   /** The same in a few words, without options and points. It is null if the conditions imply it. */
   readonly brief: string | null;
 }
-
-export const caveatsOf = (series: readonly NamedRuns[]): string[] => caveatsIn(series).map(({ text }) => text);
 
 export const storedCaveatsOf = (series: readonly NamedRuns[]): string[] =>
   caveatsIn(series).map(({ stored }) => stored);
@@ -171,7 +179,7 @@ export function accidentNotes(
 }
 
 /** Returns the notes on faults that hit the series unequally, or whose cost depends on options more than on protocols. */
-export function faultNotes(series: readonly NamedRuns[]): string[] {
+function faultNotes(series: readonly NamedRuns[]): string[] {
   const runs = series.flatMap((one) => one.runs);
   const spared = missedKinds(runs).flatMap((kind) => {
     const isSpared = (run: RunResult): boolean => missedKinds([run]).includes(kind);
@@ -303,12 +311,6 @@ export function splitNote(series: readonly NamedRuns[]): string[] {
     `in ${names.join(", ")}, requests for hot keys go into batches of their own, which costs CPU time. With --set split=never${example} all requests share their batches, but one slow replica then holds up all keys`,
   ];
 }
-
-/** Returns that note for the protocols of these runs, if splitting has shaped one of them. */
-export const splitNoteOn = (runs: readonly RunResult[]): string[] =>
-  runs.some(isShapedBySplits)
-    ? splitNote([...Map.groupBy(runs, ({ title }) => title)].map(([name, own]) => ({ name, runs: own })))
-    : [];
 
 const faultsIn = ({ faults }: RunResult): string[] =>
   Object.entries(faults?.injected ?? {}).flatMap(([type, count]) => (count > 0 ? [type] : []));

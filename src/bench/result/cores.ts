@@ -13,15 +13,27 @@ function sharedCoresOf(run: RunResult): number | null {
   return cores && cores < nodes && !hadSlowCores(run) ? cores : null;
 }
 
+/** A run has no `work` if its Node cannot measure CPU time. */
+const canBeSlowed = (runs: readonly RunResult[]): boolean =>
+  runs.every(({ simulated, external, work }) => !simulated && !external && work !== null);
+
+/** Returns the value of `--replica-cpu` that the notes or the warnings of these runs recommend, or null. */
+export function shareOfCoreFor(runs: readonly RunResult[]): string | null {
+  if (!canBeSlowed(runs)) return null;
+  if (sharedCoresNote(runs).length > 0) return "auto";
+  const remedies = runs.flatMap(({ warnings }) => warnings.flatMap(({ flags = [] }) => flags));
+  return remedies.map((flag) => flag.split(" ")).find(([name]) => name === "--replica-cpu")?.[1] ?? null;
+}
+
 /** Returns one note for a comparison of throughput if replicas shared cores, unless distances or an offered rate decided it. */
 export function sharedCoresNote(runs: readonly RunResult[]): string[] {
   const sharing = runs.filter(sharedCoresOf);
   if (sharing.every((run) => waitsForDistances(run) || keptUp(run))) return [];
   const cores = [...new Set(sharing.map(sharedCoresOf))].join(" or ");
   const where = sharing.length < runs.length ? "in some runs, " : "";
-  const remedy = runs.some(({ simulated, external }) => simulated || external)
-    ? ""
-    : ". With --transport tcp --replica-cpu auto, each replica is limited to its own share of a core";
+  const remedy = canBeSlowed(runs)
+    ? ". With --transport tcp --replica-cpu auto, each replica is limited to its own share of a core"
+    : "";
   return [
     `${where}the replicas share ${cores} ${cores === "1" ? "core" : "cores"}, which hides the bottleneck of a busy leader: throughput compares the total work of all replicas${remedy}`,
   ];

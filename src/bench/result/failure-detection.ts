@@ -15,12 +15,10 @@ export function detectionTimesOf({ failureDetection }: RunResult): readonly numb
 }
 
 /** Detection does not matter once the failover is over. */
-export const detectionNote = (series: readonly NamedRuns[]): string[] => [
-  ...(series.some(({ runs }) => runs.some(isDegraded))
+export const degradedNote = (series: readonly NamedRuns[]): string[] =>
+  series.some(({ runs }) => runs.some(isDegraded))
     ? ["replicas down from the start, measured after their failover"]
-    : []),
-  ...reactionNote(series),
-];
+    : [];
 
 /** Returns one note if some series can react to the faults sooner than others, which then decides who recovers first. */
 export function unequalDetection(series: readonly NamedRuns[]): string[] {
@@ -58,7 +56,7 @@ const reactionsOf = (described: ReturnType<typeof detectionsOf>, withConnections
     .join("; ");
 
 /** Returns one note, or none if no run had faults. A sweep over timeouts gets their whole range. */
-function reactionNote(series: readonly NamedRuns[]): string[] {
+export function reactionNote(series: readonly NamedRuns[]): string[] {
   const described = detectionsOf(series);
   if (described.length === 0) return [];
   const clients = span(described.flatMap(({ all }) => all.map(({ clientTimeoutMs }) => clientTimeoutMs)));

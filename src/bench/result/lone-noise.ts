@@ -1,5 +1,6 @@
-/** Noise in only one of a point's repeats widens that point's interval, which says more than a warning would. */
+/** Leaves out the warnings about noise that something else says better, because their remedies would not help. */
 import { rankable } from "./accidents.ts";
+import { waitsForDistances } from "./lead.ts";
 import type { RunResult, Warning } from "./result.ts";
 import { warned } from "./warning-rules.ts";
 import { ruleNamed } from "./warnings.ts";
@@ -9,13 +10,30 @@ const mayBeNoise = ({ rule }: Warning): boolean => ruleNamed(rule).effect === "n
 
 const pointOf = ({ protocol, varied }: RunResult): string => JSON.stringify([protocol, { ...varied, seed: undefined }]);
 
-/** Returns the runs without the warnings about such noise. They are only for what people read, and must decide nothing. */
+/** Returns true if the runs are live ones of several protocols without repeats, which paired repeats would rank. */
+const areSingleLiveRuns = (runs: readonly RunResult[]): boolean =>
+  runs.some(({ protocol }) => protocol !== runs[0]!.protocol) &&
+  runs.every((run) => !run.simulated && !run.pairing && !waitsForDistances(run)) &&
+  new Set(runs.map(pointOf)).size === runs.length;
+
+/** These rules ask for a longer run or warm-up. */
+const unsteadyRules: readonly string[] = ["dispersion", "unsteady", "warmup"];
+
+/**
+ * Noise in only one of a point's repeats widens its interval, which says more than a warning would. Throughput is also unsteady
+ * whenever other programs use the CPUs, and the answer on single live runs says that they are noisy. The returned runs are only
+ * for what people read, and must decide nothing.
+ */
 export function withoutLoneNoise(runs: readonly RunResult[]): RunResult[] {
   const points = Map.groupBy(runs, pointOf);
+  const areSingle = areSingleLiveRuns(runs);
   return runs.map((run) => {
-    const others = rankable(points.get(pointOf(run))!).filter((other) => other !== run);
+    const repeats = points.get(pointOf(run))!;
+    const others = rankable(repeats).filter((other) => other !== run);
+    const isExplained = areSingle || repeats.some((one) => warned(one, "machine") || warned(one, "stolen"));
     const isLone = (warning: Warning): boolean =>
-      mayBeNoise(warning) && others.length > 0 && !others.some((other) => warned(other, warning.rule));
+      (isExplained && unsteadyRules.includes(warning.rule)) ||
+      (mayBeNoise(warning) && others.length > 0 && !others.some((other) => warned(other, warning.rule)));
     return run.warnings.some(isLone) ? { ...run, warnings: run.warnings.filter((one) => !isLone(one)) } : run;
   });
 }

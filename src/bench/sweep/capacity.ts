@@ -1,17 +1,19 @@
-/** Warns about sweeps over load that cannot show saturation. */
+/** Warns about simulated sweeps over a load or a size that costs nothing there. */
 import type { Plan } from "../plan/planned.ts";
-import { scalingKeys } from "../result/caveats.ts";
+import { freeBytes, scalingKeys, sizeKeys } from "../result/caveats.ts";
 import { decidingMetrics } from "../result/metric.ts";
 import type { SweepJob } from "./plan.ts";
 
 /**
- * Returns a warning if the sweep raises the load or the partitions of a simulated cluster that has no finite capacity,
+ * Returns a warning if the sweep raises the load, the partitions or the sizes in a simulated cluster of no finite capacity,
  * or else null. A plan whose `measure` is not a rate does not look for saturation.
  */
 export function capacityWarning(jobs: readonly SweepJob[], measure?: string): string | null {
-  if (decidingMetrics.some(({ name, unit }) => name === measure && !unit.endsWith("/s"))) return null;
   const unbounded = jobs.filter(({ plan }) => isUnbounded(plan));
-  const key = scalingKeys.find((name) => unbounded.some(({ varied }) => Object.hasOwn(varied, name)));
+  const isVaried = (name: string): boolean => unbounded.some(({ varied }) => Object.hasOwn(varied, name));
+  if (sizeKeys.some(isVaried)) return freeBytes;
+  if (decidingMetrics.some(({ name, unit }) => name === measure && !unit.endsWith("/s"))) return null;
+  const key = scalingKeys.find(isVaried);
   if (key === undefined) return null;
   const what = unbounded.some(({ plan }) => plan.durability === "fsync") ? "no replica" : "nothing";
   return (

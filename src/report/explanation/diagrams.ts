@@ -5,7 +5,7 @@ import { advance } from "../figures/font.ts";
 import { ink, muted } from "../figures/theme.ts";
 import { type Html, html } from "../html.ts";
 import { distinct } from "../../sdk/core/lists.ts";
-import { namedSeries } from "../series/notes.ts";
+import { namedSeries } from "../series/named-runs.ts";
 import type { Setting } from "../series/setting.ts";
 import { arrowBetween } from "../spacetime/messages.ts";
 import { arrowStyle } from "../spacetime/style.ts";

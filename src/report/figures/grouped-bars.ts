@@ -19,6 +19,8 @@ export interface Bar {
   /** The ends of the whisker. */
   readonly low: number;
   readonly high: number | null;
+  /** The height of a mark on the whisker. */
+  readonly mean?: number | null;
   /** The height of a line across the group. */
   readonly floor?: number | null;
   readonly accident?: true;
@@ -41,6 +43,9 @@ const thinnest = 5;
 const thickest = 22;
 /** The share of a group's room that separates it from the next. */
 const padding = 0.14;
+
+/** It is a diagonal cross, which no series has. */
+export const meanMark = "M-1,-.7L-.7,-1L0,-.3L.7,-1L1,-.7L.3,0L1,.7L.7,1L0,.3L-.7,1L-1,.7L-.3,0Z";
 
 const at = (field: string) => ({ field, type: "quantitative" });
 
@@ -130,6 +135,15 @@ export function groupedBars(bars: readonly Bar[], chart: BarChart, medium: Mediu
         mark: { type: "rule", strokeWidth: 0.8, color: ink, ...across(Math.min(3, bar * 0.36), xOffset.expr) },
         encoding: { y: at("high"), x2: { field: "x" } },
       },
+      ...(bars.some(({ mean }) => mean)
+        ? [
+            {
+              transform: [{ filter: "isValid(datum.mean)" }],
+              mark: { type: "point", shape: meanMark, filled: true, opacity: 1, size: 40, color: ink, xOffset },
+              encoding: { y: at("mean") },
+            },
+          ]
+        : []),
       // Each bar has its series' mark below it, which identifies it in print without colour.
       {
         mark: { type: "point", filled: true, opacity: 1, size, xOffset, ...(isLogarithmic && tip) },

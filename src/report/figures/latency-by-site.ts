@@ -1,4 +1,4 @@
-/** The figures of latency at each site: a bar for the median, a whisker to the p99, and the network's lower bound. */
+/** The figures of latency at each site: a bar for the median, a mark for the mean, a whisker to the p99, and the network's lower bound. */
 import type { TopLevelSpec } from "vega-lite";
 import type { LatencySummary } from "../../cluster/measure/latency.ts";
 import { hadAccident } from "../../bench/result/accidents.ts";
@@ -8,7 +8,7 @@ import { panelFor, pointsOf, runsAt } from "../findings/points.ts";
 import { sitesDiffer } from "../series/measures.ts";
 import type { Setting } from "../series/setting.ts";
 import { titleOf } from "../series/sweep-points.ts";
-import { type Bar, groupedBars } from "./grouped-bars.ts";
+import { type Bar, groupedBars, meanMark } from "./grouped-bars.ts";
 import { figure, hover, words } from "./hover.ts";
 import type { Medium } from "./medium.ts";
 import { anyLatency, axisTitle, frame } from "./theme.ts";
@@ -59,10 +59,18 @@ export function siteBars(
   const sites = distinct(bars.map(({ x }) => x));
   const floors = bars.flatMap(({ floor }) => floor ?? []);
   const { note, ...chart } = latencyChart(bars, "datum.x", setting);
-  const extras = [...chart.extras, ...(floors.length > 0 ? [{ label: "majority RTT", symbol: level }] : [])];
+  const extras = [
+    ...chart.extras,
+    { label: "mean", symbol: meanMark },
+    ...(floors.length > 0 ? [{ label: "majority RTT", symbol: level }] : []),
+  ];
   const axis = { series: setting.series, groups: sites, labels: sites, title: null };
   const { body, parts } = groupedBars(bars, { ...chart, ...axis, extras }, medium);
-  const notes = [note, ...(floors.length > 0 ? ["Lines mark the round trip to a majority."] : [])];
+  const notes = [
+    note,
+    "Crosses mark the mean.",
+    ...(floors.length > 0 ? ["Lines mark the round trip to a majority."] : []),
+  ];
   const tails = distinct(setting.runs.flatMap((run) => run.sites.map(({ site }) => site))).flatMap((site) =>
     distinct(panels.map(({ latencyAt }) => latencyAt)).map((of) => (run: RunResult) => atSite(run, site, of, "p99")),
   );
@@ -73,7 +81,7 @@ export function siteBars(
 /** Returns the axis and the texts for bars that show a median, with whiskers to the p99. */
 export function latencyChart(bars: readonly Bar[], group: string, setting: Setting) {
   const [medians, tails] = [bars.map((bar) => bar.median), bars.map((bar) => bar.high ?? bar.median)];
-  const values = [...medians, ...tails, ...bars.flatMap(({ floor }) => floor ?? [])];
+  const values = [...medians, ...tails, ...bars.flatMap(({ floor, mean }) => [floor ?? [], mean ?? []].flat())];
   const name = axisTitle(anyLatency, setting);
   const isLong = Math.max(...tails) > longTail * median(medians);
   const y = isLong ? tailAxis("median", name, values) : axisOver("median", name, rangeOf(values, Infinity));
@@ -111,7 +119,10 @@ function barsOf({ name, runs: wanted, latencyAt }: SitePanel, { series }: Settin
     const about = { runs: own.length, ...(own.some(hadAccident) && { accident: true as const }) };
     return distinct(own.flatMap(({ sites }) => sites.map(({ site }) => site))).flatMap((x) => {
       const bar = latencyBar(own, (run, which) => atSite(run, x, latencyAt, which));
-      return bar === null ? [] : [{ panel: name, series: label, x, ...bar, floor: floors.get(x) ?? null, ...about }];
+      const mean = spreadOver(own, (run) => atSite(run, x, latencyAt, "mean"))?.median ?? null;
+      return bar === null
+        ? []
+        : [{ panel: name, series: label, x, ...bar, mean, floor: floors.get(x) ?? null, ...about }];
     });
   });
 }

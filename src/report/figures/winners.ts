@@ -76,7 +76,7 @@ function cellOf(measure: Measure, standing: Standing, { series }: Setting, width
   const { all, best, behind, doubt } = standing;
   const { who, lead, signs } = winnersOf(standing);
   const own = best.length === 1 ? series.find(({ label }) => label === best[0]!.name)!.style.colour : "#8c8c8c";
-  const margin = Math.abs((leadIn(standing)?.ratio ?? 1) - 1);
+  const margin = Math.abs((leadIn(standing) ?? 1) - 1);
   return {
     best: best.map(({ name }) => name),
     lines: [...(who ? wrap(who, width - padding) : []), ...(lead || signs ? [lead + signs] : [])],

@@ -1,24 +1,33 @@
 /** The answer to an experiment's question. The terminal, the page, findings.md and papers only format it. */
-import { loadKeys } from "../../bench/result/caveats.ts";
 import { isStall } from "../../bench/result/metric.ts";
 import type { Asked } from "../../bench/sweep/plan-file.ts";
 import { median } from "../../bench/result/interval.ts";
-import { assumptionsOf } from "../series/assumptions.ts";
 import { p50Measure, p99Measure, sitesDiffer, throughputMeasure, waitMeasure } from "../series/measures.ts";
+import { namedSeries } from "../series/named-runs.ts";
+import { mainNotesOn, type Note, notesAt } from "../series/notes.ts";
 import { briefPhrases } from "../series/phrases.ts";
 import { type Setting, withSpokenNames } from "../series/setting.ts";
 import { valueNamed } from "../series/spoken.ts";
-import { type AnswerTable, answerTable, curvesIn, mapTable } from "../tables/answer.ts";
+import { type AnswerTable, answerTable, mapTable } from "../tables/answer.ts";
 import { duration, number } from "../text.ts";
-import { type Alert, doubtsAbout, outages, survivors } from "./alerts.ts";
 import { type Capacities, capacityAnswer } from "./capacity.ts";
-import { type Metric, metricFor, metricIn, throughput } from "./metrics.ts";
-import { leadersAt, pairOrder, type Sides } from "./pair.ts";
-import { byPanel, byValue, type Point, pointsOf, runsAt, seriesAt, withoutBaselines } from "./points.ts";
+import { type Metric, metricFor, metricIn, tailOf, throughput } from "./metrics.ts";
+import { outages, survivors } from "./outages.ts";
+import {
+  byPanel,
+  byValue,
+  type Entry,
+  isOrdered,
+  type Point,
+  pointsOf,
+  runsAt,
+  seriesAt,
+  withoutBaselines,
+} from "./points.ts";
 import { questionFor, titleFor } from "./question.ts";
-import { contenders, hasSingleLiveRuns, hasStopped, hasWinner, type Standing, standings } from "./rank.ts";
-import { rankingOf } from "./reasons.ts";
-import { aboutPair, aboutPoint, aboutSingleRuns, aboutValues, type Sentence } from "./sentences.ts";
+import { contenders, hasSingleLiveRuns, hasStopped, type Standing, standings } from "./rank.ts";
+import type { Doubt } from "./reasons.ts";
+import { aboutSingleRuns, aboutStretches, aboutTail, aboutWait, type Sentence } from "./sentences.ts";
 
 /** One table of an answer, and what is said about it. */
 export interface Part {
@@ -33,12 +42,14 @@ export interface Answer {
   readonly question: string;
   /** This is true if the runs are single live ones, which another command would rank. */
   readonly isUnranked: boolean;
+  /** A report gives that command here. The terminal prints it as its last line. */
+  readonly remedy?: string;
   /** The main conditions that all runs share. */
   readonly conditions: readonly string[];
   /** The one statistic of the sentences, the table and the first figure. */
   readonly metric: Metric;
-  /** Outages come first, and then the reasons to doubt the numbers. */
-  readonly alerts: readonly Alert[];
+  /** The assumptions, doubts and remarks. Outages come first. */
+  readonly notes: readonly Note[];
   /** A single series without a sweep has its main figures in place of a table. */
   readonly headline: readonly (readonly [value: string, label: string])[];
   readonly parts: readonly Part[];
@@ -51,8 +62,8 @@ export interface Answer {
 /** Up to this many panels get a table each. */
 const maxPanels = 3;
 
-const meaningOfWait: Alert = {
-  kind: "meaning",
+const meaningOfWait: Note = {
+  level: "remark",
   text: "The wait is the highest latency of any request at a healthy site, which is one whose replica was not the target of the fault.",
 };
 
@@ -83,32 +94,29 @@ export function answerTo(asked: Asked, given: Setting, key: string | null): Answ
   };
   const partsOf = (): Part[] => {
     if (isMap) return [{ table: mapTable(metric, ranked), sentences: [] }];
-    if (isSingle) return [{ table: null, sentences: metric.best === "shortest" ? sentencesOn(metric, points) : [] }];
+    if (isSingle) return [{ table: null, sentences: isStall(metric.measure) ? aboutWait(metric, ranked[0]!) : [] }];
     return byPanel(points).flatMap((own) => {
       const sentences = sentencesAbout(own);
-      const said = areSingle ? ranked.at(-1) : sentences.at(-1)?.standing;
+      const said = areSingle ? (["singleRun"] as const) : sentences.flatMap(({ reason }) => reason ?? []);
       return [
         ...(addsRate ? [{ table: tableOf(throughput, own, points, said), sentences: [], isExtra: true }] : []),
         { table: tableOf(metric, own, points, said), sentences },
       ];
     });
   };
+  const notes = mainNotesOn(namedSeries(setting), { advises: true, showsRate: isAboutRates || addsRate, isUnranked });
   const replaced = `The plan asks for ${asked.measure}, which these runs did not measure.`;
   return {
     question: isUnranked ? titleFor(metric, all) : (!isReplaced && asked.question) || questionFor(metric, all),
     isUnranked,
     conditions: briefPhrases(setting.runs),
     metric,
-    alerts: [
+    notes: [
       ...outages(all),
-      ...assumptionsOf(setting.runs, true).map((text) => ({ kind: "assumption", text }) as const),
       ...(capacity?.alerts ?? []),
-      ...(isReplaced ? [{ kind: "measure", text: replaced } as const] : []),
-      ...(isUnranked
-        ? [{ kind: "remedy", text: `To rank these runs, repeat them with ${rankingOf(setting.runs).flags}.` } as const]
-        : []),
+      ...(isReplaced ? [{ level: "doubt", text: replaced } as const] : []),
       ...(metric.measure === waitMeasure ? [meaningOfWait] : []),
-      ...doubtsAbout(setting, key, isAboutRates || addsRate, capacity !== null),
+      ...notesAt(notes, "assumption", "doubt", "remark"),
     ],
     headline: isSingle ? headlineOf(all[0]!) : [],
     parts: capacity?.parts ?? partsOf(),
@@ -121,12 +129,17 @@ const standingsAt = ({ measure }: Metric, some: readonly Point[], all: readonly 
   standings(measure, some, seriesAt(withoutBaselines(all)).length);
 
 /** The points of `--refine` would crowd a table. */
-function tableOf(metric: Metric, panel: readonly Point[], all: readonly Point[], said?: Standing): AnswerTable {
+function tableOf(
+  metric: Metric,
+  panel: readonly Point[],
+  all: readonly Point[],
+  said: readonly Doubt["reason"][],
+): AnswerTable {
   const typed = panel.filter((point) => runsAt([point]).some(({ refined }) => !refined));
   return answerTable(metric, standingsAt(metric, typed.length > 0 ? typed : panel, all), said);
 }
 
-/** Returns the sentences on one `panel` among `all` points. `versus` has the names of a pair of protocols. */
+/** Returns the sentences on one `panel` among `all` points. `versus` limits them to a pair of protocols. */
 export function sentencesOn(
   metric: Metric,
   panel: readonly Point[],
@@ -134,56 +147,28 @@ export function sentencesOn(
   versus: readonly string[] = [],
 ): Sentence[] {
   if (panel.some(({ entries }) => entries.some(hasStopped))) return survivors(withoutBaselines(panel));
-  const axis = standingsAt(metric, panel, all);
-  const last = axis.at(-1)!;
-  if (axis.length === 1) return aboutPoint(metric, last);
-  const isOrdered = isNumeric(last.point);
-  const sides = sidesOf(metric, axis, versus, isOrdered);
-  const pair = sides && pairOrder(sides, axis);
-  const onPair = pair ? aboutPair(metric, pair) : [];
-  if (axis.every(({ doubt }) => doubt !== null)) return onPair.length > 0 ? onPair : aboutPoint(metric, last);
-  // Among values without an order, the last is only the one that was typed last.
-  const addsWinner =
-    isOrdered &&
-    curvesIn(metric, axis).length > 1 &&
-    (onPair.length === 0 || (hasWinner(last) && !last.best.some(({ name }) => leadersAt(pair!).includes(name))));
-  // The length of an outage matters more than who has the shortest.
-  if (addsWinner && !isStall(metric.measure)) return [...onPair, ...aboutPoint(metric, last)];
-  // More load raises all values, so only their order is news.
-  if (onPair.length > 0 && loadKeys.includes(last.point.key!) && !isStall(metric.measure)) return onPair;
-  const subject = isOrdered && !isStall(metric.measure) ? (sides?.[0] ?? curvesIn(metric, axis)[0]!.names) : null;
-  return [...onPair, ...aboutValues(metric, axis, subject)];
-}
-
-const isNumeric = ({ x, key }: Point): boolean => typeof x === "number" && key !== "leader";
-
-/** Without the pair that the plan names, two curves make a pair, or the best two if no point matters more than another. */
-function sidesOf(
-  metric: Metric,
-  axis: readonly Standing[],
-  versus: readonly string[],
-  isOrdered: boolean,
-): Sides | null {
-  const series = seriesAt(axis.map(({ point }) => point));
-  const [a, b] = versus.map((protocol) =>
-    series.flatMap(([name, [first]]) => (first!.runs[0]!.protocol === protocol ? name : [])),
-  );
-  if (a?.length === 1 && b?.length === 1) return [a, b];
-  const [first, second, third] = curvesIn(metric, axis).filter(({ isBaseline }) => !isBaseline);
-  return first && second && !(third && isOrdered) ? [first.names, second.names] : null;
+  const isInPair = ({ runs }: Entry): boolean => versus.includes(runs[0]!.protocol);
+  const inPair = (points: readonly Point[]): Point[] =>
+    points.map((point) => ({ ...point, entries: point.entries.filter(isInPair) }));
+  // A protocol may have several series, as in a report on two versions.
+  const isLimited = seriesAt(withoutBaselines(inPair(all))).length === 2;
+  const axisOf = (one: Metric): Standing[] =>
+    isLimited ? standingsAt(one, inPair(panel), inPair(all)) : standingsAt(one, panel, all);
+  const [axis, p99] = [axisOf(metric), tailOf(metric, runsAt(panel))];
+  return [...aboutStretches(metric, axis), ...(p99 === undefined ? [] : aboutTail(p99, axisOf(p99), axis))];
 }
 
 /** Makes the first protocol's settings the series: the panels of a numeric key, or else the values of the key. */
 function bySetting(points: readonly Point[]): Point[] {
   const [[protocol] = []] = seriesAt(points);
-  const isOrdered = isNumeric(points[0]!);
-  return (isOrdered ? byValue(points) : byPanel(points)).map((own) => {
+  const hasOrder = isOrdered(points[0]!);
+  return (hasOrder ? byValue(points) : byPanel(points)).map((own) => {
     const { key, x, settings } = own[0]!;
     const entries = own.flatMap((point) => {
-      const name = `${protocol} with ${isOrdered ? point.settings : valueNamed(key!, point.x)}`;
+      const name = `${protocol} with ${hasOrder ? point.settings : valueNamed(key!, point.x)}`;
       return point.entries.filter((one) => one.name === protocol).map(({ runs }) => ({ name, runs }));
     });
-    const place = isOrdered ? { key, x } : { key: settings === "" ? null : "", x: settings };
+    const place = hasOrder ? { key, x } : { key: settings === "" ? null : "", x: settings };
     return { ...place, panel: "", settings: "", entries };
   });
 }

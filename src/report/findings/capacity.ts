@@ -3,11 +3,11 @@ import { boundFor, type Capacity, compareCapacities } from "../../bench/result/c
 import { distinct } from "../../sdk/core/lists.ts";
 import { throughputMeasure } from "../series/measures.ts";
 import { tooClose } from "../series/names.ts";
+import type { Note } from "../series/notes.ts";
 import type { Setting } from "../series/setting.ts";
 import type { AnswerTable } from "../tables/answer.ts";
 import { duration, number } from "../text.ts";
 import { isBaseline } from "../verdict.ts";
-import type { Alert } from "./alerts.ts";
 import { captionOfMarks, keyOfMarks, markOf, marks } from "./marks.ts";
 import { byPanel, type Point, pointsOf, seriesAt } from "./points.ts";
 import { standings } from "./rank.ts";
@@ -39,9 +39,9 @@ export function capacityAnswer(setting: Setting, boundMs: number) {
   });
   const alerts = Array.from(
     Map.groupBy(doubts, ({ text }) => text),
-    ([text, own]): Alert => {
+    ([text, own]): Note => {
       const settings = own.length < panels.length ? list(own.map((one) => one.settings)) : "";
-      return { kind: "capacity", text: say(settings, text) };
+      return { level: "doubt", text: say(settings, text) };
     },
   );
   const measured = panels.filter(({ all }) => all.length > 0);

@@ -1,30 +1,29 @@
 /** Findings that a reader must know before trusting a comparison: its conditions, its limits and its warnings. */
 import { hadAccident } from "../../bench/result/accidents.ts";
-import { lockstepNote } from "../../bench/result/caveats.ts";
 import { type Limit, limitKinds, type RunResult } from "../../bench/result/result.ts";
 import { withoutRule } from "../../bench/result/warning-rules.ts";
 import { ruleNamed } from "../../bench/result/warnings.ts";
 import { distinct } from "../../sdk/core/lists.ts";
 import { sitesDiffer } from "../series/measures.ts";
 import { limitNames } from "../series/names.ts";
-import { namedSeries, unequalTerms } from "../series/notes.ts";
+import { namedSeries } from "../series/named-runs.ts";
+import { notesAt, notesOn } from "../series/notes.ts";
 import type { Setting } from "../series/setting.ts";
 import { isBaseline } from "../verdict.ts";
 import type { Finding } from "./finding.ts";
 import { missingRatios } from "./paired.ts";
-import { type Affected, affected, type Point, pointsOf, runsAt, where, withoutBaselines } from "./points.ts";
+import { type Affected, affected, type Point, pointsOf, runsAt } from "./points.ts";
 import { simulation } from "./verdict.ts";
-import { capitalized, list } from "./words.ts";
+import { capitalized, sentenceOf } from "./words.ts";
 
-/** Leaves out what the alerts of the answer state. */
+/** Leaves out what the notes of the answer state. */
 export function caveats(setting: Setting, key: string | null): Finding[] {
   const points = pointsOf(setting, key);
-  const notes = [unequalTerms, lockstepNote].flatMap((notesOf) => notesOf(namedSeries(setting)));
+  const notes = notesAt(notesOn(namedSeries(setting)), "term", "detail");
   return [
     ...simulation(setting.runs).map(({ text }) => ({ text, exact: "", isNotice: true })),
     ...baselines(points),
-    ...tolerance(withoutBaselines(points)),
-    ...notes.map((note) => ({ text: `${capitalized(note)}.`, exact: "" })),
+    ...notes.map(({ text }) => ({ text: sentenceOf(text), exact: "" })),
     ...[missingRatios, silentSites, limitFindings, warnings].flatMap((caveat) => caveat(points)),
   ];
 }
@@ -35,34 +34,6 @@ function baselines(points: readonly Point[]): Finding[] {
     text: `${name} is a baseline that orders no commands, so it is not ranked.`,
     exact: "",
   }));
-}
-
-/** Compares within each point, since the number of replicas may change from one point to the next. */
-function tolerance(points: readonly Point[]): Finding[] {
-  const all = points.map(({ entries }) =>
-    entries.flatMap(({ name: label, runs }) => {
-      // A label may already state the number, so the title is enough if no other series has it.
-      const { title } = runs[0]!;
-      const name = entries.filter((other) => other.runs[0]!.title === title).length > 1 ? label : title;
-      return distinct(runs.flatMap((run) => run.toleratedFailures ?? [])).map((failures) => ({ name, failures }));
-    }),
-  );
-  const fullest = all.toSorted((a, b) => b.length - a.length);
-  const unequal = Map.groupBy(points, (_, index) => {
-    // A point at which some series were not run, as in a ramp, belongs with the points that have them all.
-    const known = fullest.find((others) =>
-      all[index]!.every((one) => others.some(({ name, failures }) => name === one.name && failures === one.failures)),
-    )!;
-    const groups = [...Map.groupBy(known, ({ failures }) => failures)].toSorted(([a], [b]) => a - b);
-    if (groups.length < 2) return "";
-    return groups.map(([failures, own]) => `${failures} for ${list(own.map(({ name }) => name))}`).join("; ");
-  });
-  unequal.delete("");
-  if (unequal.size === 0) return [];
-  const parts = [...unequal].map(([text, own]) =>
-    own.length === points.length ? `: ${text}.` : `, ${where(own, points)}: ${text}.`,
-  );
-  return [{ text: `The protocols tolerate different numbers of failures${parts.join(" Likewise")}`, exact: "" }];
 }
 
 /** A site without replies has no latency, so the mean of the other sites makes its protocol look too good. */

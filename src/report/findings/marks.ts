@@ -4,7 +4,7 @@ import { distinct } from "../../sdk/core/lists.ts";
 import { tooClose } from "../series/names.ts";
 import { runsAt } from "./points.ts";
 import { type Standing, whyUndecided } from "./rank.ts";
-import { doubtFor, doubtText } from "./reasons.ts";
+import { type Doubt, doubtFor, doubtText } from "./reasons.ts";
 
 export const marks = { best: "*", undecided: "~", flawed: "†" };
 
@@ -38,10 +38,9 @@ const flawNotes = (columns: readonly Standing[], runs: readonly RunResult[]): st
     (flaw) => `${marks.flawed} ${doubtFor(flaw, runs).verdict}`,
   );
 
-/** Explains the marks of these columns. A sentence gives the reasons for the standing that is `said`. */
-export function keyOfMarks(columns: readonly Standing[], said?: Standing): string[] {
+/** Explains the marks of these columns. The sentences give the reasons that are `known`. */
+export function keyOfMarks(columns: readonly Standing[], known: readonly Doubt["reason"][] = []): string[] {
   const runs = runsAt(columns.map(({ point }) => point));
-  const known = said ? [said.doubt?.reason, ...reasonsIn(said).slice(0, 1)] : [];
   const reasons = distinct(columns.flatMap(reasonsIn));
   const why = reasons
     .filter((one) => !known.includes(one))

@@ -26,13 +26,16 @@ import { storedAveraged } from "../series/stored-names.ts";
 
 export interface Metric {
   readonly measure: Measure;
-  /** For example, "median latency (averaged over sites)". */
+  /** For example, "median latency". */
   readonly noun: string;
   /** The noun in CSV, if that is another. */
   readonly storedNoun?: string;
-  /** For example, "lowest". */
-  readonly best: string;
+  readonly best: "lowest" | "highest" | "shortest";
 }
+
+/** A table also says if the sites' own values were averaged. */
+export const nounInTable = ({ measure, noun }: Metric, runs: readonly RunResult[]): string =>
+  measure.averaged ? `${noun} (${averaged(runs)})` : noun;
 
 const highest = (measure: Measure, noun: string): Metric => ({ measure, noun, best: "highest" });
 const lowest = (measure: Measure, noun: string): Metric => ({ measure, noun, best: "lowest" });
@@ -54,7 +57,7 @@ const onlyIf = (differ: boolean, measure: Measure): Measure => ({
 /** Where sites differ only their mean is ranked, and elsewhere only the pooled statistic. */
 function latency(noun: string, ofSites: Measure, pooled: Measure): Metric[] {
   return [
-    { ...lowest(onlyIf(true, ofSites), `${noun} (${averaged([])})`), storedNoun: `${noun} (${storedAveraged})` },
+    { ...lowest(onlyIf(true, ofSites), noun), storedNoun: `${noun} (${storedAveraged})` },
     lowest(onlyIf(false, pooled), noun),
   ];
 }
@@ -82,9 +85,9 @@ const namedMeasures = (runs: readonly RunResult[]): Readonly<Record<string, read
     "response.mean": [meanMeasure, `${pooled}mean latency`],
     "response.p50": [p50Measure, `${pooled}median latency`],
     "response.p99": [p99Measure, `${pooled}p99 latency`],
-    "siteMean.mean": [meanMeasureOf(runs), differ ? `mean latency (${averaged(runs)})` : "mean latency"],
-    "siteMean.p50": differ ? [siteP50Measure, `median latency (${averaged(runs)})`] : [p50Measure, "median latency"],
-    "siteMean.p99": differ ? [siteP99Measure, `p99 latency (${averaged(runs)})`] : [p99Measure, "p99 latency"],
+    "siteMean.mean": [meanMeasureOf(runs), "mean latency"],
+    "siteMean.p50": [differ ? siteP50Measure : p50Measure, "median latency"],
+    "siteMean.p99": [differ ? siteP99Measure : p99Measure, "p99 latency"],
   };
 };
 
@@ -93,6 +96,12 @@ export const metricFor = (runs: readonly RunResult[]): Metric => metricNamed(usu
 /** Returns the metric of that name, unless all runs lack it. */
 export const metricIn = (runs: readonly RunResult[], name = ""): Metric | undefined =>
   [metricNamed(name, runs)].find((one) => one && runs.some((run) => one.measure.of(withAnswersOnly(run)) !== null));
+
+/** Returns the p99 that belongs to a mean latency, or undefined for any other metric. */
+export function tailOf({ measure }: Metric, runs: readonly RunResult[]): Metric | undefined {
+  if (measure === siteMeanMeasure) return metricIn(runs, "siteMean.p99");
+  return measure === meanMeasure ? metricIn(runs, "response.p99") : undefined;
+}
 
 function metricNamed(name: string, runs: readonly RunResult[]): Metric | undefined {
   const metric = decidingMetrics.find((each) => each.name === name);

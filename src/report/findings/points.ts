@@ -84,6 +84,9 @@ export function byValue(points: readonly Point[]): Point[][] {
 export const panelFor = ({ panel, key, x }: Point): string =>
   [panel, key && panelName({ [key]: x })].filter(Boolean).join(", ");
 
+/** The numbers of leaders are names. */
+export const isOrdered = ({ x, key }: Point): boolean => typeof x === "number" && key !== "leader";
+
 export const shownValue = ({ key, x }: Point): string => valueWord(key!, x);
 
 /** Returns, for example, "with 5 or 20 clients per site", or "" if the sweep has one panel. */
@@ -147,7 +150,7 @@ export function where(some: readonly Point[], all: readonly Point[]): string {
 function spans(some: readonly Point[], all: readonly Point[]): string {
   const groups: Point[][] = [];
   for (const point of some) {
-    const follows = typeof point.x === "number" && all[all.indexOf(point) - 1] === groups.at(-1)?.at(-1);
+    const follows = isOrdered(point) && all[all.indexOf(point) - 1] === groups.at(-1)?.at(-1);
     if (follows && groups.length > 0) groups.at(-1)!.push(point);
     else groups.push([point]);
   }

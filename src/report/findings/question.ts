@@ -1,13 +1,10 @@
 /** Says what an experiment asks, if no plan does. */
 import type { RunResult } from "../../bench/result/result.ts";
-import { siteMeanMeasure } from "../series/measures.ts";
 import { valueNamed } from "../series/spoken.ts";
 import { titleOf } from "../series/sweep-points.ts";
 import type { Metric } from "./metrics.ts";
 import { type Point, runsAt, seriesAt } from "./points.ts";
 import { capitalized, list } from "./words.ts";
-
-const nounOf = ({ measure, noun }: Metric): string => (measure === siteMeanMeasure ? "mean latency" : noun);
 
 /** More names would make a title too long. */
 const mostNamed = 4;
@@ -15,15 +12,14 @@ const mostNamed = 4;
 /** Says what a table shows, for runs that cannot answer a question. */
 export function titleFor(metric: Metric, points: readonly Point[]): string {
   const [names, key] = [seriesAt(points).map(([name]) => name), points[0]!.key];
-  const what = nounOf(metric);
   const whose = names.length > mostNamed ? `${names.length} protocols` : list(names);
-  return `${capitalized(what)} of ${whose}${key === null ? "" : `, by ${titleOf(key, runsAt(points))}`}`;
+  return `${capitalized(metric.noun)} of ${whose}${key === null ? "" : `, by ${titleOf(key, runsAt(points))}`}`;
 }
 
 /** Returns the question of an experiment without a plan. A single run has only a title. */
 export function questionFor(metric: Metric, points: readonly Point[]): string {
   const [names, key] = [seriesAt(points).map(([name]) => name), points[0]?.key ?? null];
-  const what = nounOf(metric);
+  const what = metric.noun;
   if (names.length > 1)
     return `Who has the ${metric.best} ${what}${key === null ? "" : `, by ${titleOf(key, runsAt(points))}`}?`;
   if (key !== null) return `How does the ${what} of ${names[0]} depend on the ${titleOf(key, runsAt(points))}?`;

@@ -1,6 +1,7 @@
 /** Says in words why a comparison is undecided, and what to do about it. */
-import { errorOfCosts, farMs, type Reason, slowCoreError } from "../../bench/result/lead.ts";
+import { errorOfCosts, type Reason, slowCoreError } from "../../bench/result/lead.ts";
 import { percent } from "../../bench/result/percent.ts";
+import { canTakeTurns, unpairedRepeats } from "../../bench/run/ranking.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import { tooClose } from "../series/names.ts";
 
@@ -10,23 +11,7 @@ export interface Doubt {
   readonly remedy: string;
 }
 
-/** Runs that cannot take turns need this many repeats. */
-const unpairedRepeats = 5;
-
 const repeatFlag = `--repeat ${unpairedRepeats}`;
-
-/**
- * Returns a quick way to rank single live runs. Each start needs a whole warm-up, so three starts of a second take about as long
- * as one run of the default length. An open loop may send too few requests in that time.
- */
-export function rankingOf(runs: readonly RunResult[], mayShorten = true) {
-  const isPaired = canTakeTurns(runs);
-  const repeats = isPaired ? 3 : unpairedRepeats;
-  const isShortened =
-    mayShorten && isPaired && runs.every(({ openLoop, durationMs }) => !openLoop && durationMs > 1000);
-  const flags = `${isPaired ? "--paired " : ""}--repeat ${repeats}${isShortened ? " --duration 1s" : ""}`;
-  return { flags, isPaired, repeats, durationMs: isShortened ? 1000 : null };
-}
 
 export function doubtFor(reason: Doubt["reason"], runs: readonly RunResult[]): Doubt {
   const texts: Record<Doubt["reason"], [string, string]> = {
@@ -76,14 +61,3 @@ export const doubtText = (doubt: Doubt): string => `${doubt.verdict}; ${doubt.re
 
 /** Returns the flag that makes these runs comparable. */
 export const remedy = (runs: readonly RunResult[]): string => (canTakeTurns(runs) ? "--paired" : repeatFlag);
-
-/** Only different protocols can take turns. */
-const canTakeTurns = (runs: readonly RunResult[]): boolean =>
-  runs.every(couldBePaired) && runs.some(({ protocol }) => protocol !== runs[0]!.protocol);
-
-/** Simulations and running clusters have no `machine`. */
-function couldBePaired({ pairing, external, scenario, machine, sites }: RunResult): boolean {
-  return (
-    !pairing && !external && !scenario && machine !== null && sites.every(({ floorMs }) => (floorMs ?? 0) <= farMs)
-  );
-}

@@ -28,12 +28,12 @@ const signs = [
 
 export function winnersOf(standing: Standing): Winners {
   const { best, behind, doubt } = standing;
-  const ratio = leadIn(standing)?.ratio;
+  const ratio = leadIn(standing);
   const tie = best.some((one) => whyUndecided(standing, one)) ? tooClose : "all level";
   const names = best.length > 1 && behind.length === 0 ? tie : list(best.map(({ name }) => name));
   return {
     who: doubt === null ? names || "none" : "",
-    lead: ratio === undefined || ratio === Infinity ? "" : leadText(ratio),
+    lead: ratio === null || ratio === Infinity ? "" : leadText(ratio),
     signs: signs.flatMap(({ sign, applies }) => (applies(standing) ? sign : [])).join(""),
   };
 }
@@ -43,7 +43,7 @@ const leadText = (ratio: number): string =>
 
 /** Explains what these cells have. */
 export const keyOfMap = (all: readonly Standing[]): string[] => [
-  ...(all.some(leadIn) ? ["Numbers give the difference from the next best."] : []),
+  ...(all.some((one) => leadIn(one) !== null) ? ["Numbers give the difference from the next best."] : []),
   ...(all.some(({ best, behind }) => best.length > 1 && behind.length > 0)
     ? [`The protocols in one cell are level, or ${tooClose}.`]
     : []),

@@ -1,8 +1,9 @@
 /** Formats a report's findings as Markdown. */
 import { type Figure, metaOf } from "../figures/figures.ts";
-import { isDoubt } from "../findings/alerts.ts";
 import type { Finding } from "../findings/finding.ts";
 import { isUrgent, notices } from "../findings/verdict.ts";
+import { type Level, notesAt } from "../series/notes.ts";
+import { sentenceOf } from "../findings/words.ts";
 import type { Source } from "../series/source.ts";
 import { gridOf } from "../tables/answer.ts";
 import { markdownTable } from "../tables/table.ts";
@@ -26,17 +27,19 @@ export function markdownFindings(sections: readonly Section[], sources: readonly
 }
 
 function blocksOf({ setting, setup, answer, figures, findings, certainty }: Section): string[] {
-  const { alerts, headline, parts } = answer!;
+  const { notes, headline, parts, remedy = "" } = answer!;
+  const noted = (level: Level): string[] => notesAt(notes, level).map(({ text }) => inMarkdown(sentenceOf(text)));
   return [
     inMarkdown(setup.brief),
-    ...alerts.filter(isDoubt).map(({ text }) => `**${inMarkdown(text)}**`),
-    ...alerts.flatMap(({ kind, text }) => (kind === "assumption" ? inMarkdown(text) : [])),
+    ...noted("doubt").map((text) => `**${text}**`),
+    ...noted("assumption"),
     headline.map(([value, label]) => `**${value}** ${label}`).join(" · "),
     ...parts.flatMap(({ table, sentences }) => [
       inMarkdown(sentences.map(({ text }) => text).join(" ")),
       ...(table ? [`${inMarkdown(table.title)}:`, markdownTable(gridOf(table)), ...table.notes.map(inMarkdown)] : []),
     ]),
-    ...alerts.flatMap((alert) => (isDoubt(alert) || alert.kind === "assumption" ? [] : inMarkdown(alert.text))),
+    ...noted("remark"),
+    inMarkdown(remedy),
     scenarioLines(setting.runs)
       .map(([name, line]) => `- ${inMarkdown(`${name}: ${line}`)}`)
       .join("\n"),

@@ -9,7 +9,7 @@ import { kneeTable, nodeTable, openLoopTable } from "../tables/load.ts";
 import { fold, tableWithTitle, withFiles } from "./parts.ts";
 import { answerOf, type Drawings, foldsOf, withoutAnswer } from "./section.ts";
 import { headingOf, type Section } from "./sections.ts";
-import { namedRuns } from "../series/notes.ts";
+import { namedRuns } from "../series/named-runs.ts";
 import { namer } from "../series/setting.ts";
 import { allRuns, type Source, sourceName } from "../series/source.ts";
 import { documentOf } from "./document.ts";

@@ -2,11 +2,11 @@
 import type { RunResult } from "../../bench/result/result.ts";
 import { requestDiagrams } from "../explanation/diagrams.ts";
 import type { ReportFigure } from "../figures/figures.ts";
-import { type Alert, isDoubt } from "../findings/alerts.ts";
 import { type Answer, sentencesIn } from "../findings/answer.ts";
-import { capitalized } from "../findings/words.ts";
+import { capitalized, sentenceOf } from "../findings/words.ts";
 import { Html, html } from "../html.ts";
 import { comparisonOf } from "../prediction/comparison.ts";
+import { type Level, notesAt } from "../series/notes.ts";
 import { type AnswerTable, gridOf } from "../tables/answer.ts";
 import { htmlOf } from "../tables/table.ts";
 import { plural } from "../../sdk/core/lists.ts";
@@ -59,15 +59,15 @@ function tablesIn({ answer, figures }: Section, isShown: boolean): Html[] {
 export function answerOf(section: Section, drawings: Drawings, notices: readonly Html[]): Html {
   const { setting, setup } = section;
   const answer = section.answer!;
-  const alerts = (applies: (alert: Alert) => boolean, style: string): Html[] =>
-    answer.alerts.filter(applies).map(({ text }) => html`<p class="${style}">${text}</p>`);
+  const notes = (level: Level, style: string): Html[] =>
+    notesAt(answer.notes, level).map(({ text }) => html`<p class="${style}">${sentenceOf(text)}</p>`);
   const scenarios = scenarioLines(setting.runs).map(([name, line]) => html`<li><b>${name}</b>: ${line}</li>`);
   const tables = tablesIn(section, true);
   const said = sentencesIn(answer).map(({ text }) => html`<p>${text}</p>`);
   const remarks = html`${scenarios.length > 0 ? html`<ul class="scenarios small">${scenarios}</ul>` : ""}
-${alerts((alert) => !isDoubt(alert) && alert.kind !== "assumption", "note small")}`;
+${notes("remark", "note small")}${answer.remedy ? html`<p class="note small">${answer.remedy}</p>` : ""}`;
   return html`<p class="setup small">${setup.brief}</p>
-${notices}${alerts(isDoubt, "notice alert")}${alerts(({ kind }) => kind === "assumption", "note")}
+${notices}${notes("doubt", "notice alert")}${notes("assumption", "note")}
 ${unbroken(html`${headlineOf(answer)}<div class="said">${said}</div>`)}
 ${grid([...(tables.length > 0 ? [html`<div class="answers">${tables}${remarks}</div>`] : []), ...figuresIn(section, drawings, true)])}
 ${tables.length > 0 ? "" : remarks}${predictionOf(setting.runs)}${requestDiagrams(setting)}`;

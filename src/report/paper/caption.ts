@@ -1,9 +1,9 @@
 /** Writes the captions of a paper. They are short, and comments in their files have everything else. */
 import type { RunResult } from "../../bench/result/result.ts";
-import { capitalized } from "../findings/words.ts";
+import { capitalized, sentenceOf } from "../findings/words.ts";
 import { distinct } from "../../sdk/core/lists.ts";
-import { assumptionsOf } from "../series/assumptions.ts";
-import { namedSeries, warningNotes } from "../series/notes.ts";
+import { namedSeries } from "../series/named-runs.ts";
+import { mainNotesOn, notesAt, notesInFile } from "../series/notes.ts";
 import { mainPhrases } from "../series/phrases.ts";
 import type { Setting } from "../series/setting.ts";
 import { conditionsOf, doubtsIn } from "../series/subtitle.ts";
@@ -14,10 +14,11 @@ import { inLatex } from "./latex.ts";
 /** Returns the main conditions and the reasons for doubt, in a reader's words. */
 export function inBrief(setting: Setting): string[] {
   const series = namedSeries(setting);
-  const doubts = doubtsIn(setting);
+  const notes = mainNotesOn(series);
+  const doubts = doubtsIn(setting, notes);
   return [
     capitalized(mainPhrases(setting.runs).join("; ")),
-    ...assumptionsOf(setting.runs),
+    ...notesAt(notes, "assumption").map(({ text }) => sentenceOf(text)),
     ...(doubts.length > 0 ? [`Warning: ${doubts.join("; ")}`] : []),
     ...series.flatMap(({ name, runs }) => failures(name, runs)),
   ];
@@ -30,7 +31,7 @@ export function aboutSetting(setting: Setting): string[] {
   // The conditions state the tolerated failures only if the series differ in them.
   const isEqual = tolerated !== null && toleranceKey(series.map(({ runs }) => runs)).length === 0;
   const conditions = [...conditionsOf(setting), ...(isEqual ? [`failures tolerated: ${tolerated}`] : [])];
-  return [...origin(setting.runs), `Conditions: ${conditions.join("; ")}.`, ...warningNotes(series, setting.omissions)];
+  return [...origin(setting.runs), `Conditions: ${conditions.join("; ")}.`, ...notesInFile(series, setting.omissions)];
 }
 
 /** Says whether the runs were simulated or measured. */

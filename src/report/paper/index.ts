@@ -6,7 +6,7 @@ import { endingOf } from "../figures/figures.ts";
 import { gridOf } from "../tables/answer.ts";
 import { overallTables } from "../page/page.ts";
 import type { Section } from "../page/sections.ts";
-import { namedRuns, namedSeries } from "../series/notes.ts";
+import { namedRuns, namedSeries } from "../series/named-runs.ts";
 import { suffix, withSpokenNames } from "../series/setting.ts";
 import { toleranceKey } from "../series/tolerance.ts";
 import { allRuns, type Source } from "../series/source.ts";

@@ -1,28 +1,15 @@
-/** States the assumptions that can decide a comparison. They stand beside every answer, and in every figure and caption. */
-import { routingNotes } from "../../bench/result/caveats.ts";
-import { unequalDetection } from "../../bench/result/failure-detection.ts";
+/** Words the assumptions about leaders, batches and options that can decide a comparison. */
 import { hasLeader } from "../../bench/result/leaders.ts";
 import type { RunResult } from "../../bench/result/result.ts";
-import { capitalized, list } from "../findings/words.ts";
+import { list } from "../findings/words.ts";
 import { distinct } from "../../sdk/core/lists.ts";
 import { number } from "../text.ts";
 import { type UnlikeOption, unlikeOptionsIn } from "./unlike-options.ts";
 
-/** With `advises`, they also name the flags that help, which a figure or a paper has no use for. */
-export const assumptionsOf = (runs: readonly RunResult[], advises = false): string[] => {
-  const series = [...Map.groupBy(runs, ({ title }) => title)].map(([name, own]) => ({ name, runs: own }));
-  return [
-    ...[...unequalDetection(series), ...routingNotes(series)].map((note) => `${capitalized(note)}.`),
-    ...poorLeader(runs, advises),
-    ...noBatching(runs),
-    ...unequalOptions(runs),
-  ];
-};
-
 const remainingShare = ({ betterLeader: found }: RunResult): number => found!.latencyMs / found!.insteadOfMs;
 
 /** A sweep over leaders shows the alternatives itself. Of several clusters, the one that would gain the most is named. */
-function poorLeader(runs: readonly RunResult[], advises: boolean): string[] {
+export function poorLeader(runs: readonly RunResult[], advises: boolean): string[] {
   const led = runs.filter((run) => run.betterLeader && hasLeader(run) && !Object.hasOwn(run.varied ?? {}, "leader"));
   const [run] = led.toSorted((a, b) => +!!a.multicast - +!!b.multicast || remainingShare(a) - remainingShare(b));
   if (run === undefined) return [];
@@ -69,8 +56,8 @@ export const statedOptions = (runs: readonly RunResult[]): UnlikeOption[] =>
   unlikeOptionsIn(runs, true).filter(({ name }) => runs.some((run) => mayMatter(name, run)));
 
 /** If only some protocols leave a common default, only they are named. */
-function unequalOptions(runs: readonly RunResult[]): string[] {
-  const all = statedOptions(runs).flatMap(({ settings }) => {
+export function unequalOptions(options: readonly UnlikeOption[]): string[] {
+  const all = options.flatMap(({ settings }) => {
     const changed = settings.filter(({ isDefault }) => !isDefault);
     const isCommon = settings.length - changed.length === 1;
     return (isCommon ? changed : settings).map((one) => ({ ...one, verb: isCommon ? "set" : "have" }));

@@ -1,80 +1,169 @@
-/** The notes below a figure or table about unequal conditions and warnings. */
+/**
+ * The one list of the notes on a comparison: what makes it unequal, and why to doubt it. Each has a level, and an output only
+ * chooses the levels that it shows. The column `caveats` of CSV files has its released words instead.
+ */
 import {
-  type Caveat,
+  cannotSaturate,
   caveatsIn,
-  caveatsOf,
   execNotes,
+  freeBytes,
   generatorsNote,
+  hasFreeBytes,
+  isGeneratorLimited,
+  isShapedBySplits,
+  lockstepNote,
   multicastNote,
   type NamedRuns,
   optionsNote,
   quorumNote,
   routingNotes,
+  splitNote,
 } from "../../bench/result/caveats.ts";
-import { detectionNote } from "../../bench/result/failure-detection.ts";
+import { sharedCoresNote, slowCoresNote } from "../../bench/result/cores.ts";
+import { degradedNote, reactionNote, unequalDetection } from "../../bench/result/failure-detection.ts";
+import { fastPathNotes, isTooSmallForSlowPath } from "../../bench/result/fast-path.ts";
 import { withoutLoneNoise } from "../../bench/result/lone-noise.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import { traitorNotes } from "../../bench/result/traitors.ts";
+import { ruleNamed } from "../../bench/result/warnings.ts";
+import { withoutOwner } from "../../sdk/core/setting.ts";
+import { adviceOn } from "../findings/advice.ts";
+import { noBatching, poorLeader, statedOptions, unequalOptions } from "./assumptions.ts";
 import { without } from "./families.ts";
 import { statedReadsOf } from "./phrases.ts";
-import { namer, type Setting } from "./setting.ts";
-import { toleranceKey } from "./tolerance.ts";
+import { toleranceNote } from "./tolerance.ts";
 import { withUnits } from "./units.ts";
-import { withoutOwner } from "../../sdk/core/setting.ts";
 
-/** A figure may show only some runs of its series, and `Setting.runs` then has only those. */
-export function namedSeries({ series, runs: shown }: Setting): NamedRuns[] {
-  const isShown = new Set(shown);
-  // Series that are the kinds of read of one protocol share its name, and only their labels differ.
-  const isShared = (name: string): boolean => series.filter((other) => other.name === name).length > 1;
-  return series
-    .map(({ name, label, runs }) => ({
-      name: isShared(name) ? label : name,
-      runs: runs.map(({ result }) => result).filter((run) => isShown.has(run)),
-    }))
-    .filter(({ runs }) => runs.length > 0);
+/**
+ * The levels, from the most important to the least:
+ *
+ * - An `assumption` can decide the comparison, so it also stands in every figure and caption.
+ * - A `doubt` is a reason to distrust the numbers.
+ * - A `remark` explains them, and stands beside every answer.
+ * - A `term` stands with the conditions.
+ * - A `detail` appears only in full outputs.
+ */
+export type Level = "assumption" | "doubt" | "remark" | "term" | "detail";
+
+export interface Note {
+  readonly level: Level;
+  /** An `outage` stands before the numbers. The terminal has its own lines for a stored `warning`, and a figure shows `options`. */
+  readonly kind?: "outage" | "warning" | "options";
+  /** It needs no capital and no full stop; see `sentenceOf`. */
+  readonly text: string;
+  /** A doubt in a few words, for a caption. */
+  readonly brief?: string | null;
+  /** Full outputs have this in place of `text`. */
+  readonly long?: string | undefined;
 }
 
-export function namedRuns(all: readonly RunResult[], nameOf = namer(all)): NamedRuns[] {
-  return [...Map.groupBy(all, nameOf)].map(([name, runs]) => ({ name, runs }));
+export interface Reading {
+  /** If this is true, notes name the flags that help, and accidents are left to the verdict. A file has no use for that. */
+  readonly advises?: boolean;
+  /** This is false if the output shows no throughput. */
+  readonly showsRate?: boolean;
+  /** If this is true, the options that the harness has chosen are listed too. */
+  readonly isVerbose?: boolean;
+  /** If this is true, the output ends in a command that would rank the runs, so no remark suggests another. */
+  readonly isUnranked?: boolean;
+  /** The options that the output compares itself. */
+  readonly compared?: readonly string[];
 }
 
-/** The terminal names protocols as users type them. */
-export const namedByProtocol = (all: readonly RunResult[]): NamedRuns[] => namedRuns(all, ({ protocol }) => protocol);
+export const notesAt = (notes: readonly Note[], ...levels: Level[]): Note[] =>
+  notes.filter(({ level }) => levels.includes(level));
 
-/** Returns the terms that can make a comparison unequal: tolerated failures, traitors, options, timeouts and messages. */
-export function termNotes(series: readonly NamedRuns[]): string[] {
-  return [...toleranceKey(series.map(({ runs }) => runs)), ...unequalTerms(series)];
+const at = (level: Level, ...lists: (readonly string[])[]): Note[] => lists.flat().map((text) => ({ level, text }));
+
+/** Returns each note once. */
+export function notesOn(series: readonly NamedRuns[], reading: Reading = {}): Note[] {
+  const { advises = false, showsRate = true, isVerbose = false, isUnranked = false, compared = [] } = reading;
+  const runs = series.flatMap((one) => one.runs);
+  const isVaried = (key: string): boolean => runs.some(({ varied = {} }) => Object.hasOwn(varied, key));
+  const isSweep = runs.some(({ varied }) => varied !== undefined);
+  const isCompared = isSweep || series.length > 1;
+  const unequal = statedOptions(runs).filter(({ name }) => !compared.includes(name));
+  const options = changedOptions(series, isVerbose, [...compared, ...unequal.map(({ name }) => name)]);
+  const [detection, [reaction]] = [unequalDetection(series), reactionNote(series)];
+  const isBorrowed = runs.some(({ costs, limit }) => costs?.borrowed && (showsRate || limit?.by === "replica"));
+  // The answer of a sweep has no fast path, unless three replicas decide it. A single protocol explains its own figure.
+  const isDetail = (run: RunResult): boolean =>
+    !isCompared || (isSweep && !(isTooSmallForSlowPath(run) && !run.alwaysFast!.unless.options));
+  return [
+    ...detection.map((text) => ({ level: "assumption", text, long: `${reaction}; so ${differentTimes}` }) as const),
+    ...at("assumption", routingNotes(series), poorLeader(runs, advises), noBatching(runs), unequalOptions(unequal)),
+    ...doubtsOn(series, advises),
+    ...at(
+      "remark",
+      freeWork(series, advises, isVaried("partitions")),
+      isCompared && (showsRate || isVaried("rate")) ? sharedCoresNote(runs) : [],
+      isCompared ? slowCoresNote(runs) : [],
+      isCompared && runs.some(isShapedBySplits) && !isUnranked ? splitNote(series) : [],
+      isBorrowed ? [borrowedCosts] : [],
+      fastPathNotes(series, (run) => !isDetail(run)),
+    ),
+    ...options.map((text) => ({ level: "term", kind: "options", text }) as const),
+    ...toleranceNote(series, isSweep),
+    ...at("term", traitorNotes(series), degradedNote(series), execNotes(series), generatorsNote(series)),
+    ...at(isSweep ? "detail" : "term", detection.length > 0 ? [] : reactionNote(series), multicastNote(series)),
+    ...at("detail", fastPathNotes(series, isDetail), quorumNote(series), lockstepNote(series)),
+  ];
 }
 
-export const unequalTerms = (series: readonly NamedRuns[]): string[] =>
-  [traitorNotes, changedOptions, detectionNote, generatorsNote, messageNotes].flatMap((notesOf) => notesOf(series));
+const differentTimes = "the protocols react to a failure at different times";
 
-/** Lists the options that a user or a plan has set, without those that the conditions state and those that were `said`. */
-export function changedOptions(
-  series: readonly NamedRuns[],
-  withAutomatic = false,
-  said: readonly string[] = [],
-): string[] {
+const borrowedCosts =
+  "these CPU costs describe another implementation, which paxbench list costs names. To measure the implementations in paxbench, use sweep --plan capacity";
+
+function doubtsOn(series: readonly NamedRuns[], advises: boolean): Note[] {
+  const caveats = caveatsIn(series)
+    .filter(({ kind }) => kind !== "unbounded" && !(advises && (kind === "accident" || kind === "warning")))
+    .map(({ text, brief }) => ({ level: "doubt", text, brief }) as const);
+  if (!advises) return caveats;
+  // Older results name the generator only as their limit.
+  const warnings = adviceOn(series, (run) => [
+    ...(isGeneratorLimited(run) ? ["generator"] : []),
+    ...run.warnings.map(({ rule }) => rule).filter((rule) => ruleNamed(rule).effect !== "accident"),
+  ]);
+  return [...caveats, ...warnings.map((text) => ({ level: "doubt", kind: "warning", text }) as const)];
+}
+
+/** Says that what a simulated sweep varies costs nothing there. */
+function freeWork(series: readonly NamedRuns[], advises: boolean, variesPartitions: boolean): string[] {
+  const isUnbounded = series.some(({ runs }) => runs.some(cannotSaturate));
+  const plan = variesPartitions ? "partition-scaling" : "client-saturation";
+  const remedy = advises ? `. To see saturation, use sweep --plan ${plan}` : "";
+  const unbounded = isUnbounded ? caveatsIn(series).filter(({ kind }) => kind === "unbounded") : [];
+  return [
+    ...unbounded.map(({ text }) => `simulated work takes no CPU time: ${text}${remedy}`),
+    ...(series.some(({ runs }) => runs.some(hasFreeBytes)) ? [freeBytes] : []),
+  ];
+}
+
+/** Lists the options that a user or a plan has set, without those that the conditions state and those that other notes name. */
+function changedOptions(series: readonly NamedRuns[], withAutomatic: boolean, named: readonly string[]): string[] {
   const trimmed = (run: RunResult): RunResult => {
-    const { nonDefault = {}, automaticOptions = [], conflictRate } = run;
-    const stated = { conflict: conflictRate?.nominal, reads: statedReadsOf(run), connections: run.connections };
+    const { nonDefault = {}, automaticOptions = [], conflictRate, connections } = run;
+    const stated = { conflict: conflictRate?.nominal, reads: statedReadsOf(run), connections };
     const known = Object.entries(stated).flatMap(([key, value]) => (nonDefault[key] === value ? key : []));
-    known.push(...Object.keys(nonDefault).filter((key) => said.includes(withoutOwner(key))));
+    known.push(...Object.keys(nonDefault).filter((key) => named.includes(withoutOwner(key))));
     return { ...run, nonDefault: without(nonDefault, [...known, ...(withAutomatic ? [] : automaticOptions)]) };
   };
   return optionsNote(withUnits(series.map(({ name, runs }) => ({ name, runs: runs.map(trimmed) }))));
 }
 
-/** Returns the ways in which the series' messages take unequal routes or have unequal costs. */
-export function messageNotes(series: readonly NamedRuns[]): string[] {
-  return [quorumNote, multicastNote, routingNotes, execNotes].flatMap((notesOf) => notesOf(series));
-}
+/** Returns the notes that stand beside an answer or above a figure. Tables and descriptions also have the noise of single repeats. */
+export const mainNotesOn = (series: readonly NamedRuns[], reading?: Reading): Note[] => {
+  const runs = series.flatMap((one) => one.runs);
+  const quiet = new Map(withoutLoneNoise(runs).map((run, index) => [runs[index]!, run]));
+  return notesOn(
+    series.map(({ name, runs: own }) => ({ name, runs: own.map((run) => quiet.get(run)!) })),
+    reading,
+  );
+};
 
-/** Returns the caveats that stand beside an answer or above a figure. Tables and descriptions have all of them. */
-export const mainCaveats = (series: readonly NamedRuns[]): Caveat[] =>
-  caveatsIn(series.map(({ name, runs }) => ({ name, runs: withoutLoneNoise(runs) })));
-
-export function warningNotes(series: readonly NamedRuns[], omissions: readonly string[] = []): string[] {
-  return [...omissions, ...caveatsOf(series)].map((caveat) => `Warning: ${caveat}`);
-}
+/** Returns all notes as a file has them, which is read without the report around it. */
+export const notesInFile = (series: readonly NamedRuns[], omissions: readonly string[] = []): string[] =>
+  [...notesOn(series), ...at("doubt", omissions)].map(({ level, text, long = text }) =>
+    level === "doubt" ? `Warning: ${long}` : long,
+  );

@@ -15,7 +15,6 @@ import { connectionNames, hasSites, placeIn, transportNames } from "./names.ts";
 import { costs } from "./simulated.ts";
 import { terms, unusualTerms } from "./terms.ts";
 import { msOf } from "./times.ts";
-import { unlikeOptions } from "./unlike-options.ts";
 
 type Runs = readonly RunResult[];
 
@@ -65,7 +64,7 @@ const wordings: Readonly<Record<ConditionName, Wording>> = {
     ],
     details: (runs) => [...workloadOptions(runs), ...measuredConflict(runs)],
   },
-  options: { details: unequalOptions },
+  options: {}, // The notes name them.
   costs: {
     brief: costs,
     inFigure: (runs) =>
@@ -145,11 +144,6 @@ export const mainPhrases = (runs: Runs): string[] =>
   briefOrder.flatMap((name) => wordings[name].inFigure?.(runs) ?? briefly(name, runs));
 
 const briefly = (name: ConditionName, runs: Runs): string[] => wordings[name].brief?.(runs) ?? [];
-
-/** The defaults in which protocols differ concern elections. Older results have no list of non-default options. */
-function unequalOptions(runs: Runs): string[] {
-  return runs.some(({ faults, nonDefault }) => faults || nonDefault === undefined) ? unlikeOptions(runs) : [];
-}
 
 function network(runs: Runs, nameOf: (run: RunResult) => string): string[] {
   const hosts = [...Map.groupBy(runs, hostOf)].map(([host, own]) => {

@@ -3,7 +3,7 @@ import { outageIn } from "../../bench/result/outage.ts";
 import { accidentsText, hadAccident, shownRepeats } from "../../bench/result/accidents.ts";
 import { accidentNotes } from "../../bench/result/caveats.ts";
 import { withRuns } from "./excerpt.ts";
-import { namedSeries } from "./notes.ts";
+import { namedSeries } from "./named-runs.ts";
 import { isUnanswered, type Measure } from "./measures.ts";
 import { settingsNamed } from "./spoken.ts";
 import { distinct } from "../../sdk/core/lists.ts";

@@ -2,6 +2,7 @@
 import { type NamedRuns, scopeOf } from "../../bench/result/caveats.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import { distinct } from "../../sdk/core/lists.ts";
+import type { Note } from "./notes.ts";
 import { isLabelled } from "./selection.ts";
 
 type Tolerant = Pick<RunResult, "protocol" | "replicas" | "toleratedFailures">;
@@ -66,8 +67,18 @@ export const protocolNamer = (runs: readonly Tolerant[]): ((run: Tolerant) => st
   return (run) => (isMarked && isUnusual(run) ? `${run.protocol} (f=${run.toleratedFailures})` : run.protocol);
 };
 
+/** The names in the answer of a sweep say how many failures they tolerate, unless that changes from point to point. */
+export function toleranceNote(series: readonly NamedRuns[], isSweep: boolean): Note[] {
+  const [changing] = varyingTolerance(series);
+  if (changing !== undefined) return [{ level: "term", text: changing }];
+  return toleranceLine(series.flatMap(({ runs }) => runs)).map((text) => ({
+    level: isSweep ? "detail" : "term",
+    text,
+  }));
+}
+
 /** Returns one line if the runs tolerate different numbers of failures with equally many replicas. */
-export const toleranceLine = (runs: readonly Tolerant[]): string[] => {
+const toleranceLine = (runs: readonly Tolerant[]): string[] => {
   const sizes = [...Map.groupBy(runs, ({ replicas }) => replicas)];
   const parts = sizes
     .filter(([, own]) => areUnequal(own))
@@ -81,7 +92,7 @@ export const toleranceLine = (runs: readonly Tolerant[]): string[] => {
 };
 
 /** A name cannot say how many failures its series tolerates if that changes from point to point, with equally many replicas. */
-export function varyingTolerance(series: readonly NamedRuns[]): string[] {
+function varyingTolerance(series: readonly NamedRuns[]): string[] {
   const varying = series.filter(({ runs }) => areUnequal(runs));
   const parts = known(varying.flatMap(({ runs }) => runs))
     .sort((a, b) => a - b)

@@ -1,9 +1,10 @@
 /** The tables of an answer: one metric for each series and point, or the winners of each point. */
 import { isStall } from "../../bench/result/metric.ts";
 import { captionOfMarks, keyOfMarks, markOf, marks } from "../findings/marks.ts";
-import type { Metric } from "../findings/metrics.ts";
+import { type Metric, nounInTable } from "../findings/metrics.ts";
 import { byPanel, byValue, type Point, runsAt, seriesAt, shownValue, withPanels } from "../findings/points.ts";
 import { contenders, hasStopped, medians, type Standing, toleratedBy, valueText } from "../findings/rank.ts";
+import type { Doubt } from "../findings/reasons.ts";
 import { keyOfMap, winnersOf } from "../findings/winners.ts";
 import { capitalized, phrase } from "../findings/words.ts";
 import { titleOf, withUnit } from "../series/sweep-points.ts";
@@ -39,17 +40,22 @@ export const gridOf = ({
 
 const headingOf = (point: Point): string => withUnit(point.key!, shownValue(point), runsAt([point]));
 
-/** `ranked` are the points of one panel. A sentence describes the standing that is `said`. */
-export function answerTable(metric: Metric, ranked: readonly Standing[], said?: Standing): AnswerTable {
+/** `ranked` are the points of one panel. The sentences have `said` some reasons for naming no winner. */
+export function answerTable(
+  metric: Metric,
+  ranked: readonly Standing[],
+  said: readonly Doubt["reason"][],
+): AnswerTable {
   // In a single row, the marks would seem to compare the columns.
   const columns = curvesIn(metric, ranked).length > 1 ? ranked : ranked.map((one) => ({ ...one, best: [] }));
-  const { measure, noun } = metric;
+  const { measure } = metric;
   const points = columns.map(({ point }) => point);
   const { key } = points[0]!;
   const isRepeated = points.some(({ entries }) => entries.some(({ runs }) => runs.length > 1));
   const curves = curvesIn(metric, columns);
   const title = [
-    (isStall(measure) ? measure.title : capitalized(noun)) + (measure.unit && ` in ${measure.unit}`),
+    (isStall(measure) ? measure.title : capitalized(nounInTable(metric, runsAt(points)))) +
+      (measure.unit && ` in ${measure.unit}`),
     withPanels(points),
     key && `by ${titleOf(key, runsAt(points))}`,
     isRepeated && "medians of the repeats",
@@ -69,7 +75,7 @@ export function answerTable(metric: Metric, ranked: readonly Standing[], said?: 
 }
 
 /** Series with the same cells and the same tolerance are one curve. The best on average comes first. */
-export function curvesIn({ measure }: Metric, columns: readonly Standing[]) {
+function curvesIn({ measure }: Metric, columns: readonly Standing[]) {
   const rows = seriesAt(columns.map(({ point }) => point)).map(([name, all]) => {
     const logs = medians(contenders(measure, all)).map((value) => Math.log(value || 1e-9));
     const mean = (logs.reduce((sum, log) => sum + log, 0) / logs.length) * (measure.better === "less" ? 1 : -1);
@@ -99,7 +105,7 @@ function cellOf(measure: Metric["measure"], name: string, standing: Standing): s
 }
 
 /** The map has a row for each panel, and a column for each value of the key. */
-export function mapTable({ noun, best }: Metric, all: readonly Standing[]): AnswerTable {
+export function mapTable(metric: Metric, all: readonly Standing[]): AnswerTable {
   const points = all.map(({ point }) => point);
   const axis = byValue(points).map(([point]) => point!);
   const cellAt = (panel: string, x: Point["x"]): string => {
@@ -110,7 +116,7 @@ export function mapTable({ noun, best }: Metric, all: readonly Standing[]): Answ
   };
   const rows = byPanel(points).map(([first]) => [first!.settings, ...axis.map(({ x }) => cellAt(first!.panel, x))]);
   return {
-    title: `Who has the ${best} ${noun}, by ${titleOf(axis[0]!.key!, runsAt(points))}`,
+    title: `Who has the ${metric.best} ${nounInTable(metric, runsAt(points))}, by ${titleOf(axis[0]!.key!, runsAt(points))}`,
     cells: [["", ...axis.map(headingOf)], ...rows],
     notes: keyOfMap(all),
     words: true,

@@ -1,6 +1,6 @@
 /** The table of all points of a sweep at which one series falls behind another. */
 import { crossings } from "../findings/crossed.ts";
-import { latencies, outagesOf, throughput } from "../findings/metrics.ts";
+import { latencies, nounInTable, outagesOf, throughput } from "../findings/metrics.ts";
 import { byPanel, pointsOf, withoutBaselines } from "../findings/points.ts";
 import { bounded } from "../findings/words.ts";
 import type { Setting } from "../series/setting.ts";
@@ -21,7 +21,7 @@ export function crossingTable(setting: Setting, key: string, ending: string): Ta
         const seriesCell = (name: string): Cell =>
           nameCell(name, ...entries.flatMap((entry) => (entry.name === name ? entry.runs : [])));
         return [
-          textCell(metric.noun, metric.storedNoun ?? metric.noun),
+          textCell(nounInTable(metric, []), metric.storedNoun ?? metric.noun),
           ...(hasPanels ? [{ text: points[0]!.settings, values: [withoutUnits(points[0]!.panel)] }] : []),
           seriesCell(behind),
           seriesCell(ahead),

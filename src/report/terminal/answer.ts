@@ -1,21 +1,15 @@
 /** Formats the answer of a run or a sweep for the terminal. */
-import { execNotes } from "../../bench/result/caveats.ts";
-import type { ResultFile, RunResult } from "../../bench/result/result.ts";
-import { traitorNotes } from "../../bench/result/traitors.ts";
-import { type Alert, isDoubt } from "../findings/alerts.ts";
+import type { ResultFile } from "../../bench/result/result.ts";
 import { type Answer, answerTo, type Part, sentencesIn } from "../findings/answer.ts";
 import { missedThresholds, withoutFaults } from "../findings/verdict.ts";
-import { distinct } from "../../sdk/core/lists.ts";
-import { statedOptions } from "../series/assumptions.ts";
 import { alongAxis, plainSettings, sweptSettings } from "../series/families.ts";
-import { changedOptions, namedByProtocol } from "../series/notes.ts";
+import type { Note } from "../series/notes.ts";
 import { stylesOf } from "../series/style.ts";
-import { varyingTolerance } from "../series/tolerance.ts";
 import type { AnswerTable } from "../tables/answer.ts";
 import { lines } from "../text.ts";
 import { briefVerdict } from "./brief-verdict.ts";
-import { briefWarnings } from "./brief-warnings.ts";
-import { chosenFlags, scenarioNotes } from "./header.ts";
+import { briefWarnings, noteLines } from "./brief-warnings.ts";
+import { chosenFlags, scenarioNotes, termsOf } from "./header.ts";
 import { paragraph, type Said } from "./summary.ts";
 import { table } from "./table.ts";
 import { folded, type Form, prose, red, terminalWidth } from "./terminal.ts";
@@ -33,34 +27,17 @@ export function answersOf(result: ResultFile): Answer[] {
 
 const wrapped = (text: string, width = answerWidth()): string => folded(text, width).join("\n");
 
-const alertsIn = (answers: readonly Answer[], applies: (kind: Alert["kind"]) => boolean, width: number): string[] =>
-  distinct(
-    answers
-      .flatMap(({ alerts }) => alerts.filter(({ kind }) => applies(kind)))
-      .map((alert) => prose(isDoubt(alert) ? `! ${alert.text}` : alert.text, width)),
-  );
-
 /** These stand before the numbers that they qualify. */
-const opening: readonly Alert["kind"][] = ["outage", "assumption"];
+const isOpening = ({ level, kind }: Note): boolean => level === "assumption" || kind === "outage";
 
-/** `run` has its own table and warnings, so it needs only the sentences and a few kinds of alert. */
-export const answerOfRun = (answers: readonly Answer[]): Said => {
-  const sentences = answers.flatMap(sentencesIn);
+/** `run` has its own table, so it needs only the notes and the sentences. */
+export const answerOfRun = (answers: readonly Answer[], form: Form = "brief"): Said => {
+  const [notes, sentences] = [answers.flatMap((answer) => answer.notes), answers.flatMap(sentencesIn)];
   return {
-    lines: [
-      ...alertsIn(
-        answers,
-        (kind) => [...opening, "meaning", "borrowedCosts", "cores", "split"].includes(kind),
-        terminalWidth(),
-      ),
-      ...sentences.map(({ text }) => wrapped(text, terminalWidth())),
-    ],
-    reasons: sentences.flatMap(({ standing }) => standing?.doubt?.reason ?? []),
+    lines: [...noteLines(notes, form), ...sentences.map(({ text }) => wrapped(text, terminalWidth()))],
+    reasons: sentences.flatMap(({ reason }) => reason ?? []),
   };
 };
-
-/** Both forms print the warnings of the runs themselves, which have the remedies. The command that would rank runs comes last. */
-const saidElsewhere: readonly Alert["kind"][] = ["warning", "fault", "detour", "remedy"];
 
 /** Returns the end of a sweep's output. The `full` form has printed a header and the warnings before it. */
 export function answerScreen(result: ResultFile, form: Form = "brief"): string {
@@ -71,31 +48,21 @@ export function answerScreen(result: ResultFile, form: Form = "brief"): string {
       wrapped(answer.question),
       ...lines(answer.conditions, " · ", width).map((line) => wrapped(line)),
       ...(incomplete ? ["! Incomplete: runs are missing."] : []),
-      ...alertsIn([answer], (kind) => opening.includes(kind), width),
+      ...noteLines(answer.notes.filter(isOpening), form, width),
     ].join("\n"),
     ...answer.parts.flatMap(partOf),
   ]);
+  const closing = answers.flatMap(({ notes }) => notes).filter((note) => !isOpening(note));
+  const terms = [...scenarioNotes(runs), ...chosenFlags(runs), ...termsOf(runs, "brief")];
   const doubts = [
-    ...alertsIn(answers, (kind) => !opening.includes(kind) && !saidElsewhere.includes(kind), width),
-    ...(form === "brief" ? [...briefWarnings(runs, width), ...termsOf(runs).map((text) => prose(text, width))] : []),
+    ...noteLines(closing, form, width),
+    ...(form === "brief" ? [...briefWarnings(runs, width), ...terms.map((text) => prose(text, width))] : []),
     ...[...missedThresholds(runs), ...withoutFaults(runs)].map(({ tone, text }) =>
       tone === "bad" ? red(prose(text, width)) : prose(text, width),
     ),
   ];
   return [...shown, [...doubts, ...briefVerdict(runs, width)].join("\n")].join("\n\n");
 }
-
-/** Returns those lines of the header without which a table could mislead. */
-const termsOf = (runs: readonly RunResult[]): string[] => [
-  ...scenarioNotes(runs),
-  ...chosenFlags(runs),
-  ...changedOptions(
-    namedByProtocol(runs),
-    false,
-    statedOptions(runs).map(({ name }) => name),
-  ),
-  ...[varyingTolerance, traitorNotes, execNotes].flatMap((notesOf) => notesOf(namedByProtocol(runs))),
-];
 
 const partOf = ({ table: values, sentences }: Part): string[] => [
   ...(values ? [tableOf(values)] : []),

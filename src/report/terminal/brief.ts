@@ -10,7 +10,6 @@ import { limitText, msColumn, pooled, pooledNote, responseColumns, type Runs, th
 import { listOf, optionalColumns } from "./main-figures.ts";
 import { marginCell, mediansLine } from "./medians.ts";
 import {
-  alwaysFast,
   byProtocol,
   bySite,
   medianTable,
@@ -25,15 +24,20 @@ import { prose } from "./terminal.ts";
 /** The answer comes last, after every reason to doubt it. */
 export const briefSummary = (runs: Runs, said?: Said): string => {
   const rows = byProtocol(runs);
+  const isMean = rows.length > 1 && metricFor(runs).measure.name.endsWith("mean");
   return [
     header(runs, mediansLine(rows, "brief"), "brief"),
     rows.length === 1
       ? [listOf(runs), ...pooledNote(runs).map((note) => prose(`  ${note}`))].join("\n")
       : overview(runs),
     ...protocolRatios(runs, "brief", said),
-    ...bySite(runs, "median latency by site, ms", "round trip to a majority"),
+    ...bySite(
+      runs,
+      `${isMean ? "mean" : "median"} latency by site, ms`,
+      "round trip to a majority",
+      isMean ? "mean" : "p50",
+    ),
     ...briefViolations(runs),
-    ...paragraph(rows.length === 1 ? [] : alwaysFast(runs)),
     [
       ...thresholds(runs),
       ...briefVerdict(runs),

@@ -2,21 +2,14 @@
 import { electedText } from "../findings/elections.ts";
 import { doubtFor, doubtText } from "../findings/reasons.ts";
 import { list, phrase } from "../findings/words.ts";
-import { noBatching } from "../series/assumptions.ts";
 import { without } from "../series/families.ts";
+import { notesAt, notesOn } from "../series/notes.ts";
 import { headerPhrases } from "../series/phrases.ts";
 import { virtualTime } from "../series/simulated.ts";
 import { settingsNamed } from "../series/spoken.ts";
 import { lines } from "../text.ts";
 import { failedTitle } from "../verdict.ts";
-import {
-  caveatsOf,
-  execNotes,
-  lockstepNote,
-  optionsNote,
-  splitNoteOn,
-  type NamedRuns,
-} from "../../bench/result/caveats.ts";
+import type { NamedRuns } from "../../bench/result/caveats.ts";
 import {
   byPoint,
   type Comparison,
@@ -24,14 +17,13 @@ import {
   type MetricComparison,
   type PointComparison,
 } from "../../bench/result/comparison.ts";
-import { sharedCoresNote } from "../../bench/result/cores.ts";
-import { fastPathNotes } from "../../bench/result/fast-path.ts";
 import { isPooled, siteMeans } from "../../bench/result/metric.ts";
 import type { RunResult } from "../../bench/result/result.ts";
+import { noteLines } from "./brief-warnings.ts";
 import { limitText, pooled } from "./columns.ts";
 import { figure, table } from "./table.ts";
 import { failure, prose, terminalWidth } from "./terminal.ts";
-import { unitOf, withUnits } from "../series/units.ts";
+import { unitOf } from "../series/units.ts";
 import { plural, distinct } from "../../sdk/core/lists.ts";
 
 type Sides = readonly [NamedRuns, NamedRuns];
@@ -82,14 +74,14 @@ const pointText = (comparison: PointComparison, sides: Sides): string => {
   const { repeats, metrics, missing, differences, weaker = [] } = comparison;
   const [a, b] = [sides[0].name, sides[1].name];
   const starts = distinct(metrics.flatMap((metric) => metric.starts ?? []));
+  const notes = notesOn(sides, { compared: differences.map(({ name }) => name) });
   const above = [
     ...pointLines(sides.flatMap(({ runs }) => runs)),
     `${plural(repeats[0], "run")} of ${a} and ${repeats[1]} of ${b}`,
     ...(starts.length === 0 ? [] : [`paired: ratios and intervals are over ${starts.join(" or ")} repeats`]),
-    ...optionsNote(withUnits(sides)),
-    ...execNotes(sides),
+    ...notesAt(notes, "term", "detail").map(({ text }) => text),
     ...(differences.length === 0 ? [] : [`options differ: ${differences.map(differenceText).join("; ")}`]),
-    ...[virtualTime, noBatching].flatMap((notesOf) => notesOf(sides.flatMap(({ runs }) => runs))),
+    ...virtualTime(sides.flatMap(({ runs }) => runs)),
   ];
   const isLimited = sides.some(({ runs }) => runs.some(({ limit }) => limit));
   const below = [
@@ -104,8 +96,6 @@ const pointText = (comparison: PointComparison, sides: Sides): string => {
       ({ metric, runs }) => `${metric} was not measured in ${runs[0]} runs of ${a} and ${runs[1]} of ${b}`,
     ),
     ...(isLimited ? [sides.map(({ name, runs }) => `${name}: ${limitText(runs) || "not measured"}`).join("; ")] : []),
-    ...[sharedCoresNote, splitNoteOn].flatMap((notesOn) => notesOn(sides.flatMap(({ runs }) => runs))),
-    ...[...caveatsOf(sides), ...lockstepNote(sides), ...fastPathNotes(sides)].map((line) => `! ${line}`),
   ];
   return [
     prose(above.join("\n")),
@@ -116,6 +106,7 @@ const pointText = (comparison: PointComparison, sides: Sides): string => {
           metrics.map((metric) => rowOf(metric, sides, missing.find((each) => each.metric === metric.metric)?.runs)),
         ),
     ...below.map((line) => prose(line)),
+    ...noteLines(notes, "full"),
     ...sides.flatMap(failedChecks),
   ].join("\n");
 };

@@ -6,21 +6,18 @@ import { scenarioLines } from "../findings/scenarios.ts";
 import { list } from "../findings/words.ts";
 import { distinct } from "../../sdk/core/lists.ts";
 import { statedOptions } from "../series/assumptions.ts";
-import { changedOptions, namedByProtocol } from "../series/notes.ts";
+import { namedByProtocol } from "../series/named-runs.ts";
+import { notesAt, notesOn } from "../series/notes.ts";
 import { pairingNote } from "../series/pairing.ts";
 import { arrivalsOf, headerPhrases, inRegions, newerTopologies, seedsOf, spokenWorkload } from "../series/phrases.ts";
 import { costs, virtualTime } from "../series/simulated.ts";
 import { unlikeOptions } from "../series/unlike-options.ts";
 import { lines } from "../text.ts";
-import { clientsNote, execNotes, generatorsNote, multicastNote } from "../../bench/result/caveats.ts";
 import { hadCrashInWarmup } from "../../bench/result/degraded.ts";
-import { detectionNote } from "../../bench/result/failure-detection.ts";
 import { hadSlowCores } from "../../bench/result/lead.ts";
 import type { RunResult } from "../../bench/result/result.ts";
-import { traitorNotes } from "../../bench/result/traitors.ts";
 import { placementLines, type Placement } from "./placement.ts";
 import { type Form, prose, terminalWidth } from "./terminal.ts";
-import { toleranceLine } from "../series/tolerance.ts";
 
 /** `more` has further lines to append. */
 export const header = (runs: readonly RunResult[], more: readonly string[] = [], form: Form = "full"): string => {
@@ -41,22 +38,24 @@ export const header = (runs: readonly RunResult[], more: readonly string[] = [],
     ...scenarioNotes(runs),
     ...chosenFlags(runs),
     ...unstretched(runs),
-    ...changedOptions(namedByProtocol(runs), form === "verbose"),
+    ...termsOf(runs, form),
     ...distinct(
       runs
         .filter(({ external, exec }) => external && !exec)
         .map(({ title }) => `${title} is measured and checked only from its clients`),
     ),
     ...(isBrief ? [] : unlikeOptions(runs, stated).map((line) => `options differ: ${line}`)),
-    ...toleranceLine(runs),
-    ...[traitorNotes, detectionNote, multicastNote, execNotes, generatorsNote, clientsNote].flatMap((notesOf) =>
-      notesOf(namedByProtocol(runs)),
-    ),
     ...(isBrief ? [] : virtualTime(runs)),
     ...pairingNote(runs),
     ...more,
   ];
   return all.map((line) => prose(line)).join("\n");
+};
+
+/** Returns the notes that stand with the conditions. The more important ones stand beside the answer. */
+export const termsOf = (runs: readonly RunResult[], form: Form): string[] => {
+  const notes = notesOn(namedByProtocol(runs), { isVerbose: form === "verbose" });
+  return (form === "brief" ? notesAt(notes, "term") : notesAt(notes, "term", "detail")).map(({ text }) => text);
 };
 
 export const scenarioNotes = (runs: readonly RunResult[]): string[] =>

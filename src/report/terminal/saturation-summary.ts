@@ -1,20 +1,19 @@
 /** Formats the terminal output of `saturate`: the steps by protocol and rate, then the knees and the rule. */
 import { accidentsText, hadAccident, rankable } from "../../bench/result/accidents.ts";
-import { splitNoteOn } from "../../bench/result/caveats.ts";
-import { sharedCoresNote } from "../../bench/result/cores.ts";
 import { alignedPercent, wholePercent } from "../../bench/result/percent.ts";
 import type { Knee, ResultFile, RunResult } from "../../bench/result/result.ts";
 import { ruleNamed } from "../../bench/result/warnings.ts";
 import { clientLimitOf } from "../../bench/saturation/rule.ts";
 import { missedThresholds } from "../findings/verdict.ts";
-import { assumptionsOf } from "../series/assumptions.ts";
+import { namedByProtocol } from "../series/named-runs.ts";
+import { notesOn } from "../series/notes.ts";
 import { briefVerdict, briefViolations } from "./brief-verdict.ts";
-import { briefWarnings } from "./brief-warnings.ts";
+import { briefWarnings, noteLines } from "./brief-warnings.ts";
 import { reasons } from "./checks.ts";
 import { header as headerOf } from "./header.ts";
 import { column, type Column, limitColumn, pooled, responseColumns, tableOf, throughputColumn } from "./columns.ts";
 import { singleCell } from "./medians.ts";
-import { alwaysFast, paragraph, violations } from "./summary.ts";
+import { paragraph, violations } from "./summary.ts";
 import { sweepWarnings } from "./sweep-summary.ts";
 import { figure } from "./table.ts";
 import { type Form, prose } from "./terminal.ts";
@@ -22,13 +21,15 @@ import { protocolNamer } from "../series/tolerance.ts";
 
 export const saturationSummary = ({ runs, knees = [] }: ResultFile, form: Form = "full"): string =>
   [
-    headerOf(runs, assumptionsOf(runs), form),
+    headerOf(runs, [], form),
     ...(form === "brief" ? [] : [steps(runs, knees)]),
     knees
       .map((knee) => prose(cutShort(knee, runs) ?? withPooled(kneeText(knee), runs) + unsaturated(knee, runs)))
       .join("\n"),
-    ...paragraph([...missedAtKnees(runs, knees), ...alwaysFast(runs)]),
-    ...paragraph(knees.length > 1 ? [...sharedCoresNote(runs), ...splitNoteOn(runs)].map((note) => prose(note)) : []),
+    ...paragraph([
+      ...missedAtKnees(runs, knees),
+      ...noteLines(notesOn(namedByProtocol(runs), { advises: true }), form),
+    ]),
     ...(form === "brief"
       ? [rules(knees, runs).join("\n"), [...briefVerdict(runs), ...briefWarnings(runs.map(withoutOverload))].join("\n")]
       : [[...rules(knees, runs), ...reasons(runs)].join("\n"), ...sweepWarnings(runs.map(withoutOverload))]),

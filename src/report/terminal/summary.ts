@@ -8,14 +8,12 @@ import type { Listing } from "../tables/by-run.ts";
 import { partitions, tenures, transactionColumns } from "../tables/parts.ts";
 import { catchUpSteps, changeSteps, faultSteps, maintenanceSteps, moveSteps, stepsIn } from "../tables/steps.ts";
 import { bytesMeasure, messagesMeasure, operationMeasures, sitesDiffer } from "../series/measures.ts";
-import { namedByProtocol } from "../series/notes.ts";
-import { fastPathNotes } from "../../bench/result/fast-path.ts";
 import { kindColumns, kindRows } from "../../bench/result/kinds.ts";
 import { leftOpen } from "../../bench/result/liveness.ts";
 import { hasFaults } from "../../bench/result/maintenance.ts";
 import { nodeNameIn, partitionCount } from "../../bench/result/partitions.ts";
 import { failedTitle } from "../verdict.ts";
-import { otherWarnings, warnedIn, withAdvice } from "./brief-warnings.ts";
+import { warnedIn, withAdvice } from "./brief-warnings.ts";
 import { checks } from "./checks.ts";
 import { header as headerOf } from "./header.ts";
 import {
@@ -62,11 +60,7 @@ export const summary = (runs: Runs, said?: Said, form: Form = "full"): string =>
     headerOf(runs, mediansLine(byProtocol(runs)), form),
     ...thresholds(runs),
     overview(runs),
-    ...paragraph([
-      ...[keyOfOverview(runs), ...keyOfColumns(runs)].map((note) => prose(note)),
-      ...alwaysFast(runs),
-      ...lateCommits(runs),
-    ]),
+    ...paragraph([...[keyOfOverview(runs), ...keyOfColumns(runs)].map((note) => prose(note)), ...lateCommits(runs)]),
     ...protocolRatios(runs, "full", said),
     ...transactions(runs),
     ...byOperation(runs),
@@ -177,8 +171,6 @@ const keyOfOverview = (runs: Runs): string =>
       : []),
   ].join("; ");
 
-export const alwaysFast = (runs: Runs): string[] => fastPathNotes(namedByProtocol(runs)).map((note) => prose(note));
-
 /** Explains a commit latency above the response latency, which otherwise looks like a bug. */
 const lateCommits = (runs: Runs): string[] => {
   const names = byProtocol(runs).flatMap((repeats) => (repeats.every(commitsLate) ? [repeats[0]!.protocol] : []));
@@ -240,12 +232,17 @@ const openLoop = (runs: Runs): string[] => {
   ];
 };
 
-/** Shows the median response per site, if sites differ, beside the round trip to the nearest majority. */
-export const bySite = (runs: Runs, title = "response p50, ms", floor = "nearest majority"): string[] => {
+/** Shows the response latency per site, if sites differ, beside the round trip to the nearest majority. */
+export const bySite = (
+  runs: Runs,
+  title = "response p50, ms",
+  floor = "nearest majority",
+  statistic: "p50" | "mean" = "p50",
+): string[] => {
   const sites = runs[0]!.sites;
   if (sites.every(({ floorMs }) => floorMs === null || floorMs === sites[0]!.floorMs)) return [];
   const floors = [floor, ...sites.map(({ floorMs }) => (floorMs === null ? "–" : figure(floorMs)))];
-  const columns = sites.map(({ site }, index) => column(site, latencyOf("response", "p50", index)));
+  const columns = sites.map(({ site }, index) => column(site, latencyOf("response", statistic, index)));
   return [medianTable(title, runs, columns, [floors])];
 };
 
@@ -283,7 +280,6 @@ export const warnings = (runs: Runs): string[] => {
     const also = others.length === 0 ? "" : `; also in ${isEverywhere ? "all other runs" : names.join(", ")}`;
     return withAdvice(first!.run, first!.rule, `${labelOf(first!.run, runs)}: ${first!.detail}${also}`);
   });
-  lines.push(...otherWarnings(runs));
   return paragraph(lines);
 };
 

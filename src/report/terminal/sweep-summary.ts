@@ -7,7 +7,7 @@ import { comparedKeys, sweepCells } from "../series/sweep.ts";
 import { checksThat, isConclusive } from "../verdict.ts";
 import { answerScreen, answersOf } from "./answer.ts";
 import { briefViolations } from "./brief-verdict.ts";
-import { otherWarnings, warnedIn, withAdvice } from "./brief-warnings.ts";
+import { warnedIn, withAdvice } from "./brief-warnings.ts";
 import { reasons } from "./checks.ts";
 import { header as headerOf } from "./header.ts";
 import {
@@ -111,7 +111,7 @@ export const sweepWarnings = (runs: readonly RunResult[]): string[] => {
       `in ${group.length} of ${runs.length} runs, for example ${run.protocol}${at}: ${detail}`,
     );
   });
-  return paragraph([...lines, ...otherWarnings(runs)]);
+  return paragraph(lines);
 };
 
 /** Returns ✓ if all checks were decided and held, as did all thresholds. */

@@ -4,7 +4,7 @@ import { second } from "../../../src/sdk/core/ids.ts";
 import { runDefaults } from "../../../src/bench/plan/flags.ts";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import { listPlugins, loadProtocol } from "../../../src/hosts/plugins/modules.ts";
-import { detectionNote } from "../../../src/bench/result/failure-detection.ts";
+import { reactionNote } from "../../../src/bench/result/failure-detection.ts";
 import type { RunResult } from "../../../src/bench/result/result.ts";
 import { simulateProtocol } from "../../../src/extras/testing/simulation.ts";
 import { simulation } from "../../support/kinds.ts";
@@ -62,7 +62,7 @@ const silence = (shortest: number, longest: number, brokenConnection = false) =>
 describe("the note on failure detection", () => {
   test("groups protocols that react alike", () => {
     expect(
-      detectionNote([
+      reactionNote([
         series("a", silence(1000, 2000)),
         series("b", silence(1000, 1000, true)),
         series("c", silence(1000, 2000)),
@@ -76,7 +76,7 @@ describe("the note on failure detection", () => {
   });
 
   test("is absent without faults", () => {
-    expect(detectionNote([{ name: "a", runs: [{} as RunResult] }])).toEqual([]);
+    expect(reactionNote([{ name: "a", runs: [{} as RunResult] }])).toEqual([]);
   });
 
   test.each(listPlugins("protocol"))("the table in docs/faults.md has what %s declares", async (name) => {
@@ -93,7 +93,7 @@ describe("the note on failure detection", () => {
 
 test("the note says which results are too old to have detection times", () => {
   const old = { faults: { events: [{ atMs: 0, fault: { type: "crash", replica: 0 } }] } } as unknown as RunResult;
-  expect(detectionNote([series("a", "none"), { name: "b", runs: [old] }])).toEqual([
+  expect(reactionNote([series("a", "none"), { name: "b", runs: [old] }])).toEqual([
     "failure detection: a not needed; clients after 2 s; not recorded for b",
   ]);
 });

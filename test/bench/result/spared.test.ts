@@ -1,15 +1,24 @@
 /** A run that was spared a fault is never ahead of one that had it, and every output says why. */
 import { expect, test } from "vitest";
 import { planOf } from "../../../src/bench/plan/plan.ts";
-import { caveatsOf } from "../../../src/bench/result/caveats.ts";
 import { compareResults } from "../../../src/bench/result/comparison.ts";
 import { leadOf, sampleOf } from "../../../src/bench/result/lead.ts";
 import { sparedKinds } from "../../../src/bench/result/spared.ts";
 import { siteP50Measure } from "../../../src/report/series/measures.ts";
+import { answerOfRun, answersOf } from "../../../src/report/terminal/answer.ts";
 import { briefSummary } from "../../../src/report/terminal/brief.ts";
 import { comparisonSummary } from "../../../src/report/terminal/comparison-summary.ts";
 import { summary } from "../../../src/report/terminal/summary.ts";
-import { alertsIn, resultOf, run, sectionsOf, sourceOf, standingOf, verdictOn } from "../../report/fixture.ts";
+import {
+  caveatsOf,
+  alertsIn,
+  resultOf,
+  run,
+  sectionsOf,
+  sourceOf,
+  standingOf,
+  verdictOn,
+} from "../../report/fixture.ts";
 import { flagsOf } from "../../support/flags.ts";
 import { simulation } from "../../support/kinds.ts";
 import { simulatedResults } from "../../support/simulated-result.ts";
@@ -38,10 +47,11 @@ test("every output says who was spared, and that the tails under loss show timeo
   const runs = [runOf(0, 20, spared), runOf(1, 40, had), runOf(2, 80, had)];
   const [a, b] = [[runs[0]], [runs[1]]];
   const entries = runs.map((one) => ({ name: one.protocol, runs: [one] }));
+  const said = answerOfRun(answersOf(resultOf(...runs)));
   const alerts = alertsIn(sectionsOf(sourceOf(resultOf(...runs), []))[0].answer);
   for (const output of [
-    briefSummary(runs),
-    summary(runs),
+    briefSummary(runs, said),
+    summary(runs, said),
     comparisonSummary(compareResults(a, b), a, b),
     alerts.join(" "),
     caveatsOf(entries).join(" "),

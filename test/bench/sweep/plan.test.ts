@@ -48,6 +48,15 @@ it.each([
   expect(warning).toMatchSnapshot();
 });
 
+it.each([
+  [{}, expect.stringContaining("size of values costs nothing")],
+  [{ costs: "even" }, null],
+  [{ topology: "lan-100mbps" }, null],
+])("a simulated sweep over sizes with %o says before it runs whether they are free", async (flags, warning) => {
+  const sweep = await planned(["valueBytes=16,4096"], { protocol: ["raft"], transport: "sim", ...flags });
+  expect(capacityWarning(sweepJobs(sweep))).toEqual(warning);
+});
+
 it("client-scaling has no warning, but would have one if it asked about throughput", async () => {
   const sweep = await planned([], { protocol: ["raft"] }, "client-scaling");
   expect(capacityWarning(sweepJobs(sweep), sweep.asked!.measure)).toBeNull();

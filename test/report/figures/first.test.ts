@@ -151,9 +151,9 @@ test.each([
   expect([figure.isShown, !metaOf(figure).notes.join().includes("not a capacity")]).toEqual([isCapacity, isCapacity]);
 });
 
-test("a comparison of throughput shows latency beside its table, and throughput only in that", () => {
+test("a comparison of throughput opens with the throughput, and then shows the latency", () => {
   const shown = shownOf(sourceOf(resultOf(...[0, 1].map((id) => localRun(id, 1 + id)))));
-  expect([shown[0], shown.includes("throughput")]).toEqual(["latency-cdf", false]);
+  expect(shown.slice(0, 2)).toEqual(["throughput", "latency-cdf"]);
 });
 
 test("in an open loop, the burst after an outage does not set the axis", () => {

@@ -3,7 +3,7 @@ import { answerOfRun, answersOf } from "../../../src/report/terminal/answer.ts";
 import { sweepSummary } from "../../../src/report/terminal/sweep-summary.ts";
 import { summary } from "../../../src/report/terminal/summary.ts";
 import { unlikeOptions } from "../../../src/report/series/unlike-options.ts";
-import { figuresOf, pageOf, resultOf, run, sourceOf } from "../fixture.ts";
+import { alertsIn, figuresOf, resultOf, run, sectionsOf, sourceOf } from "../fixture.ts";
 
 const runs = [
   run(0, { options: { asks: true, wait: 100, own: 1 } }),
@@ -46,6 +46,7 @@ test("the terminal says so once, of a run and of a sweep", () => {
 
 test("each figure says so, and the page", () => {
   const source = sourceOf(resultOf(...runs));
-  for (const { spec } of figuresOf(source)) expect(spec.description).toContain(told);
-  expect(pageOf(source)).toContain(told);
+  const text = "Protocol A and Protocol C have asks=true; Protocol B has asks=false";
+  for (const { spec } of figuresOf(source)) expect(spec.description).toContain(text);
+  expect(alertsIn(sectionsOf(source)[0].answer).join()).toContain(text);
 });

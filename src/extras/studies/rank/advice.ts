@@ -26,10 +26,27 @@ export function adviceOn(recommended: readonly Recommendation[], wording: Wordin
       ...doubts(one.group),
       ...loss(one.group, wording),
       ...(one === best ? chance(wording) : []),
+      ...saferThan(one, wording),
     ].join(" "),
   );
   return second || best.reason === "nearestToTarget" ? paragraphs : [...paragraphs, whyAlone(best.group)];
 }
+
+function saferThan({ safer, reason }: Recommendation, { namesPlacement }: Wording): string[] {
+  if (safer === undefined) return [];
+  const failures = plural(safer.group.row.toleratedFailures!, "failure");
+  const figureIn = Object.hasOwn(figureNames, reason) ? ` ${figureNames[reason as TradeOff]}` : "";
+  return [
+    `To tolerate ${failures} with ${ms(safer.figure)}${figureIn}, choose ${describe(safer.group, namesPlacement)}.`,
+  ];
+}
+
+const figureNames: Readonly<Record<TradeOff, string>> = {
+  mean: "on average",
+  write: "for a write",
+  p99: "at the p99",
+  slowest: "at the slowest site",
+};
 
 function whyAlone(best: Group): string {
   if (readsLocally(best)) return "Local reads are not linearizable.";

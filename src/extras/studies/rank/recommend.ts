@@ -1,6 +1,6 @@
 /** Decides which lines of a ranking are recommended, and why. `advice.ts` puts that into words. */
 import { isClearlyBelow, type Group } from "./groups.ts";
-import { asShown, fastest, isAsGood, preferred } from "./preference.ts";
+import { areLevel, asShown, fastest, isAsGood, preferred } from "./preference.ts";
 import { hasNoReply, toleratesRegionLoss } from "./row.ts";
 
 /** The figures that a low score can hide, in the order in which they are looked at. */
@@ -22,6 +22,8 @@ type SecondReason =
 export interface Recommendation {
   readonly group: Group;
   readonly reason: FirstReason | SecondReason;
+  /** This line tolerates more failures, and is level in the `figure` for which the recommended one was chosen. */
+  readonly safer?: { readonly group: Group; readonly figure: number };
 }
 
 export const bestOf = (groups: readonly Group[]): Group | undefined => preferred(groups, ({ row }) => row.prospect);
@@ -34,6 +36,28 @@ export function recommend(lines: readonly Group[]): Recommendation[] {
   // A closed form may be too optimistic, so it is never recommended over a simulation.
   const hasRuns = lines.some(({ row }) => row.wasSimulated);
   const comparable = answered.filter(({ row }) => row.wasSimulated === hasRuns);
+  const chosen = choose(comparable, answered);
+  return chosen.map((one) => withSafer(one, comparable, chosen));
+}
+
+/** A tolerated failure is worth more than a tie, so the user must hear of a line that keeps it. */
+function withSafer(one: Recommendation, lines: readonly Group[], chosen: readonly Recommendation[]): Recommendation {
+  const { group: own, reason } = one;
+  const name = tradeOffs.find((each) => each === reason);
+  const figureOf = ({ row, figures }: Group): number => (name ? (figures[name] ?? Infinity) : row.prospect.score);
+  const safer = lines.filter(
+    (other) =>
+      (other.row.toleratedFailures ?? -1) > (own.row.toleratedFailures ?? Infinity) &&
+      other.row.prospect.target === own.row.prospect.target &&
+      readsLocally(other) === readsLocally(own) &&
+      (figureOf(other) < figureOf(own) || areLevel(figureOf(other), figureOf(own))),
+  );
+  if (chosen.some(({ group }) => safer.includes(group))) return one;
+  const group = fastest(safer, (other) => ({ ...other.row.prospect, score: figureOf(other) }));
+  return group === undefined ? one : { ...one, safer: { group, figure: figureOf(group) } };
+}
+
+function choose(comparable: readonly Group[], answered: readonly Group[]): Recommendation[] {
   const best = bestOf(comparable);
   if (best === undefined) return [];
   if (best.row.prospect.target !== "met") return [{ group: best, reason: "nearestToTarget" }];

@@ -37,7 +37,9 @@ export const rankSummary = (
   const recommended = isSound ? recommend(groups) : [];
   const advice = isSound ? adviceOn(recommended, { by, namesPlacement, unbounded: unboundedIn(plan, results) }) : [];
   const advised = recommended.map(({ group }) => group);
-  const shown = isBrief ? bestLines(groups, advised) : groups;
+  const shown = isBrief
+    ? bestLines(groups, [...advised, ...recommended.flatMap(({ safer }) => safer?.group ?? [])])
+    : groups;
   const replay = isChosen && !isBrief ? advised[0]?.row.replay : undefined;
   const omitted = groups.length - shown.length;
   const { drawn, abbreviations } = fittedTable(plan, ranking, shown, width);

@@ -141,6 +141,9 @@ const checkAdvice = ([first, second]: string[], lines: Record<string, string>[],
   if (goal !== undefined) {
     const column = goals[goal as keyof typeof goals];
     expect([better, worse]).toEqual([other[column], best[column]]);
+    const isSaferAndLevel = (line: Record<string, string>): boolean =>
+      numberIn(line["f"]) > numberIn(other["f"]) && numberIn(line[column]) < 1.04 * numberIn(better);
+    if (!isSaferAndLevel(best) && comparable.some(isSaferAndLevel)) expect(second).toMatch(/To tolerate \d failures/);
     expect(numberIn(better)).toBe(Math.min(...comparable.map((line) => numberIn(line[column]))));
     return expect(numberIn(better)).toBeLessThan(numberIn(worse));
   }
@@ -151,6 +154,13 @@ const checkAdvice = ([first, second]: string[], lines: Record<string, string>[],
     second!.startsWith("Among the other protocols") ? comparable.find(isOther)! : lines.find((line) => line !== best)!,
   );
 };
+
+test("advice for faster writes names a protocol that tolerates more failures, and is almost as fast", async () => {
+  const sites = "us-east-1,us-west-2,eu-west-1,ap-northeast-1,sa-east-1";
+  const plan = await planFor({ sites, protocol: ["craq", "atlas", "epaxos"], set: ["reads=0.9"] });
+  const text = rankSummary([plan], await byClosedForm(plan), 200).text.replaceAll(/\s+/g, " ");
+  expect(text).toMatch(/For faster writes.*choose atlas.*tolerating 1 failure.*To tolerate 2 failures.*choose epaxos/);
+});
 
 sampled(test, [40, 200])("the table and the advice are true of %i random matrices", simulation, async (numRuns) => {
   const plans = await Promise.all(

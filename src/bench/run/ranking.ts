@@ -1,0 +1,68 @@
+/** Chooses the one command that would rank single live runs. The terminal and the page both show it. */
+import { watchFlags, withoutFlags, withoutOutput } from "../plan/arguments.ts";
+import { runDefaults } from "../plan/flags.ts";
+import { shareOfCoreFor } from "../result/cores.ts";
+import { farMs } from "../result/lead.ts";
+import type { ResultFile, RunResult } from "../result/result.ts";
+import { warned } from "../result/warning-rules.ts";
+import { parseDuration } from "../../sdk/core/option.ts";
+import { quoted } from "../../sdk/text/shell.ts";
+
+/** Runs that cannot take turns need this many repeats. */
+export const unpairedRepeats = 5;
+
+export interface Ranking {
+  readonly isPaired: boolean;
+  readonly repeats: number;
+  /** This is null if the runs keep their length. */
+  readonly durationMs: number | null;
+  readonly isSlowed: boolean;
+  /** The flags that the command adds. */
+  readonly flags: string;
+  /** This is null if the result cannot be repeated with these flags, or its command is not known. */
+  readonly command: string | null;
+}
+
+/**
+ * `words` are the arguments after `paxbench` that made the result. Each start needs a whole warm-up, so three starts of a second
+ * take about as long as one run of the default length. An open loop may send too few requests in that time.
+ */
+export function rankingOf({ runs, incomplete, sweep }: ResultFile, words: readonly string[] = []): Ranking {
+  const isVaried = (...keys: string[]): boolean => sweep?.vary.some(({ key }) => keys.includes(key)) ?? false;
+  const isPaired = canTakeTurns(runs);
+  const repeats = isPaired ? 3 : unpairedRepeats;
+  const usualMs = parseDuration(runDefaults.duration)! / 1000;
+  const isShortened = isPaired && runs.every(({ openLoop, durationMs }) => !openLoop && durationMs === usualMs);
+  const share = isVaried("transport", "replica-cpu") ? null : shareOfCoreFor(runs);
+  const added = {
+    repeat: String(repeats),
+    ...(isShortened && { duration: "1s" }),
+    ...(share !== null && { transport: "tcp", "replica-cpu": share }),
+  };
+  const flags = [...(isPaired ? ["--paired"] : []), ...Object.entries(added).map((flag) => `--${flag.join(" ")}`)];
+  // The default warm-up waits for the compiler. --watch and --cpu-prof apply only to single runs.
+  const warmup = runs.some((run) => warned(run, "warmup")) && isPaired && !isVaried("warmup") ? ["warmup"] : [];
+  const kept = withoutFlags(withoutOutput(words), [...Object.keys(added), ...warmup, "cpu-prof", ...watchFlags]);
+  // Varied seeds stand for repeats, and a failed check matters more than any ranking.
+  const isWhole = !incomplete && sweep?.shard === undefined && ["run", "sweep"].includes(words[0]!);
+  const isRepeatable = isWhole && !isVaried("seed") && runs.every(({ violations }) => violations.length === 0);
+  return {
+    isPaired,
+    repeats,
+    durationMs: isShortened ? 1000 : null,
+    isSlowed: share !== null,
+    flags: flags.join(" "),
+    command: isRepeatable ? ["paxbench", ...kept.map(quoted), ...flags].join(" ") : null,
+  };
+}
+
+/** Only different protocols can take turns. */
+export const canTakeTurns = (runs: readonly RunResult[]): boolean =>
+  runs.every(couldBePaired) && runs.some(({ protocol }) => protocol !== runs[0]!.protocol);
+
+/** Simulations and running clusters have no `machine`. */
+function couldBePaired({ pairing, external, scenario, machine, sites }: RunResult): boolean {
+  return (
+    !pairing && !external && !scenario && machine !== null && sites.every(({ floorMs }) => (floorMs ?? 0) <= farMs)
+  );
+}

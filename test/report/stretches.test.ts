@@ -1,0 +1,138 @@
+/** Draws tables of results, and reads the sentences of their answers as a person would, without the code that made them. */
+import { expect, test } from "vitest";
+import { maxStretches } from "../../src/report/findings/sentences.ts";
+import { createRandom } from "../../src/sdk/core/random.ts";
+import { seedGroups } from "../support/seeds.ts";
+import { decidedBy, run, sectionsOf, sourceOf, textsIn } from "./fixture.ts";
+
+const letters = "ABCDEFGHI";
+const lettersIn = (text) => [...text.matchAll(/Protocol (\w)/g)].map(([, letter]) => letter);
+
+/** Returns a column of values for each point. A value of null is a run that is missing. */
+function drawTable(seed) {
+  const random = createRandom(seed, "table");
+  const pick = (...values) => values[random.below(values.length)];
+  const [count, length] = [2 + random.below(8), 2 + random.below(9)];
+  const rows = [];
+  for (let row = 0; row < count; row++) {
+    const [level, slope, peakAt] = [100 + random.below(300), random.below(50) - 9, random.below(length)];
+    const line = Array.from({ length }, (_, at) => level + slope * at);
+    const other = pick(line, ...rows).map((value, at) => value ?? line[at]);
+    const shapes = [
+      line,
+      other,
+      other.map((value) => value * (1 + (random.below(160) - 80) / 1000)),
+      other.map((value, at) => value * (at === peakAt ? pick(0.3, 0.7, 1.5, 4) : 1)),
+      line.map((value) => value * pick(0.5, 1, 1, 2)),
+    ];
+    const gapAt = row > 0 && random.below(12) === 0 ? random.below(length) : -1;
+    rows.push(pick(...shapes).map((value, at) => (at === gapAt ? null : value)));
+  }
+  return Array.from({ length }, (_, at) => rows.map((row) => row[at]));
+}
+
+function answerTo(table, measure, versus) {
+  const runs = table.flatMap((column, at) =>
+    column.flatMap((value, protocol) => {
+      if (value === null) return [];
+      const conflict = at / 10;
+      const one = run(protocol, { title: `Protocol ${letters[protocol]}`, siteCount: 1, varied: { conflict } });
+      // With this many requests, the sampling error is too small to decide anything.
+      const response = { count: 1e9, mean: value, min: value, p50: value, p90: value, p95: value, p99: value };
+      const latencyMs = { ...one.latencyMs, response: { ...response, p999: value, max: value } };
+      const sites = one.sites.map((site) => ({ ...site, latencyMs, throughputOpsPerSec: value }));
+      const rates = {
+        completed: 1e9,
+        throughputOpsPerSec: value,
+        conflictRate: { nominal: conflict, measured: conflict },
+      };
+      return { ...one, ...rates, workload: { name: "conflict", conflict }, latencyMs, sites };
+    }),
+  );
+  const result = decidedBy(measure, runs);
+  const sweep = { ...result.sweep, ...(versus && { versus: versus.map((protocol) => `protocol-${protocol}`) }) };
+  return textsIn(sectionsOf(sourceOf({ ...result, sweep }, []))[0].answer);
+}
+
+/** Returns the indexes of the points that a sentence is about. */
+function pointsIn(text, length) {
+  const [, word, values] = /^(Up to|From|At) (.+?) % conflicts/.exec(text);
+  const numbers = values.match(/\d+/g).map((value) => value / 10);
+  const [from, to] = [word === "Up to" ? 0 : numbers[0], word === "From" ? length - 1 : numbers.at(-1)];
+  return Array.from({ length: to - from + 1 }, (_, index) => from + index);
+}
+
+function checkMargins(text, ratios) {
+  const [, first, last = first, unit] = /, ([\d.]+)(?: to ([\d.]+))? (%|times)/.exec(text);
+  const margins = ratios.map((ratio) => (unit === "%" ? 100 * Math.abs(ratio - 1) : ratio));
+  const peaks = [...(text.split(", but ")[1] ?? "").matchAll(/([\d.]+) (?:%|times) at/g)].map(([, value]) => value);
+  const stated = [first, last, ...peaks].map(Number);
+  const step = unit === "%" ? 1 : 0.1;
+  expect(Math.min(...margins)).toBeGreaterThanOrEqual(Math.min(...stated) - step / 2);
+  expect(Math.max(...margins)).toBeLessThanOrEqual(Math.max(...stated) + step / 2);
+  expect(Math.abs(margins[0] - first)).toBeLessThanOrEqual(step);
+  expect(Math.abs(margins.at(-1) - last)).toBeLessThanOrEqual(step);
+}
+
+/** Returns the kind of the sentence. Each column has a value for each protocol that the sentence may name. */
+function checkSentence(text, columns, isMore) {
+  const isComplete = columns.every((column) => column.every(({ value }) => value !== null));
+  if (!isComplete) {
+    expect(text).toContain("do not show who");
+    return "missing";
+  }
+  const [claim, margin] = text.split(/ ha(?:s|ve) the | are level in /);
+  const winners = lettersIn(claim);
+  const gap = (a, b) => 1 - Math.min(a.value, b.value) / Math.max(a.value, b.value);
+  const ratios = columns.map((column) => {
+    const sorted = column.toSorted((a, b) => (a.value - b.value) * (isMore ? -1 : 1));
+    // A difference below 5 % is a tie.
+    const tied = sorted.filter((one) => gap(one, sorted[0]) < 0.05);
+    expect(winners.toSorted()).toEqual(tied.map(({ letter }) => letter).sort());
+    const next = sorted[tied.length];
+    if (next === undefined) return null;
+    for (const { letter, value } of sorted) if (value === next.value) expect(lettersIn(margin)).toContain(letter);
+    return sorted[0].value / next.value;
+  });
+  expect(text.includes(" are level in ")).toBe(ratios.includes(null));
+  if (ratios.includes(null)) return "level";
+  checkMargins(text, ratios);
+  return text.includes(", but ") ? "peak" : winners.length > 1 ? "tie" : "win";
+}
+
+test.each(seedGroups(100, 200))(
+  "an answer names each change of the winner with true margins, with $name",
+  ({ seeds }) => {
+    const kinds = new Set();
+    for (const seed of seeds) {
+      const table = drawTable(seed);
+      const [isMore, versus] = [seed % 3 === 0, seed % 5 === 0 ? [0, 1] : undefined];
+      const texts = answerTo(table, isMore ? "throughput" : "response.mean", versus);
+      const columns = table.map((column) =>
+        column.slice(0, versus?.length).map((value, protocol) => ({ value, letter: letters[protocol] })),
+      );
+      try {
+        const named = texts.slice(0, maxStretches).map((text) => pointsIn(text, table.length));
+        // No point is skipped, and the answer says so if it stops before the last one.
+        expect(named.flat()).toEqual([...named.flat().keys()]);
+        expect(texts.slice(maxStretches)).toEqual(
+          named.flat().length < table.length ? ["The table has the other points."] : [],
+        );
+        if (named.flat().length < table.length) kinds.add("cut");
+        for (const [index, points] of named.entries())
+          kinds.add(
+            checkSentence(
+              texts[index],
+              points.map((at) => columns[at]),
+              isMore,
+            ),
+          );
+      } catch (cause) {
+        throw new Error(`drawTable(${seed}) is ${JSON.stringify(table)}, and its answer:\n${texts.join("\n")}`, {
+          cause,
+        });
+      }
+    }
+    expect([...kinds].sort()).toEqual(["cut", "level", "missing", "peak", "tie", "win"]);
+  },
+);
