@@ -41,12 +41,13 @@ export const refuseConnections = (plan: Plan, kernel: Kernel = linux): void => {
   if (cluster === null) refuseTooMany(plan, kernel);
 };
 
+/** Counts the connections that are certain. If the clients of chains or partitions need more, their node refuses the run before its load. */
 const refuseTooMany = (plan: Plan, kernel: Kernel): void => {
-  const { harness, protocols, scenario, partitioning, replicas, clientsPerSite } = plan;
+  const { harness, protocols, scenario, replicas, clientsPerSite } = plan;
   const { nodes } = layoutOf(plan);
   const generators = harness.generators || 1;
   const clients = replicas * clientsPerSite;
-  const askAll = scenario !== null || partitioning !== undefined || protocols.some(({ multicast }) => multicast);
+  const askAll = scenario !== null || protocols.some(({ multicast }) => multicast);
   const askOne = protocols.some((protocol) => askOf(harness, protocol) === "leader");
   const atReplica = askAll || askOne ? clients : clientsPerSite;
   const atGenerator = Math.ceil(clients / generators) * (askAll ? nodes : 1);

@@ -159,8 +159,9 @@ const without = (file: PlanFile, dropped: readonly Setting[]): PlanFile => {
   const { question: _, ...unasked } = file.asked;
   return {
     ...file,
-    // Without one of its axes or its sites, a plan cannot answer its question.
-    asked: axes.length < file.axes.length ? {} : keeps("run", "sites") ? file.asked : unasked,
+    // Without one of its axes, its sites or its kind of client, a plan cannot answer its question.
+    asked:
+      axes.length < file.axes.length ? {} : keeps("run", "sites") && keeps("set", "connections") ? file.asked : unasked,
     run: {
       ...Object.fromEntries(Object.entries(file.run).filter(([key]) => keeps("run", key))),
       ...(set && { set: set.filter((each) => keeps("set", settingName(each))) }),

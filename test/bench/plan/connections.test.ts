@@ -75,6 +75,12 @@ describe("on a machine with 1,000 open files and 500 ports", () => {
   });
 });
 
+test("in threads, the plan independent-clients loses its question", async () => {
+  const flags = flagsOf({ set: [], transport: "inproc" });
+  const sweep = { flags, typed: new Set(["transport"]), vary: [], plan: "independent-clients" };
+  expect((await planSweep(sweep, folder)).asked).not.toHaveProperty("question");
+});
+
 describe("a result", () => {
   const older = { ...run(0, { siteCount: 3, baseMs: 0.3 }), transport: "tcp", simulated: false };
   const [shared, perClient] = ["shared", "per-client"].map((connections) => ({ ...older, connections }));
