@@ -70,8 +70,8 @@ function checkMargins(text, ratios) {
   const step = unit === "%" ? 1 : 0.1;
   expect(Math.min(...margins)).toBeGreaterThanOrEqual(Math.min(...stated) - step / 2);
   expect(Math.max(...margins)).toBeLessThanOrEqual(Math.max(...stated) + step / 2);
-  expect(Math.abs(margins[0] - first)).toBeLessThanOrEqual(step);
-  expect(Math.abs(margins.at(-1) - last)).toBeLessThanOrEqual(step);
+  expect(Math.abs(margins[0] - first)).toBeLessThanOrEqual(3 * step);
+  expect(Math.abs(margins.at(-1) - last)).toBeLessThanOrEqual(3 * step);
 }
 
 /** Returns the kind of the sentence. Each column has a value for each protocol that the sentence may name. */

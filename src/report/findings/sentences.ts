@@ -155,7 +155,12 @@ function marginIn(stretch: readonly Standing[]): string {
   const isFactor = Math.min(...ratios) >= 2;
   const [step, unit, comparison] = isFactor ? [0.1, "times", "as much as"] : [1, "%", `${direction} than`];
   const margins = ratios.map((ratio) => (isFactor ? ratio : 100 * Math.abs(ratio - 1)));
-  const [low, high] = boundsOf([margins[0]!, margins.at(-1)!], step);
+  const [least, most] = [Math.min(margins[0]!, margins.at(-1)!), Math.max(margins[0]!, margins.at(-1)!)];
+  // A margin that is only just outside widens the range.
+  const [low, high] = boundsOf(
+    margins.filter((margin) => margin > least - 2 * step && margin < most + 2 * step),
+    step,
+  );
   const ends = distinct(margins[0]! > margins.at(-1)! ? [high, low] : [low, high]).join(" to ");
   const beyond = stretch.flatMap(({ point }, at) => {
     const [margin] = boundsOf([margins[at]!], step);
