@@ -43,6 +43,7 @@ export const saveDiagram = (
     conditions: `${clusterOf(kept)}, ${run.clients} clients, ${conditionsOf(kept)}`,
     finding: failures[0]?.finding ?? null,
     replay: replay({ seed, limits }),
+    isMinimal: "walk" in kept && kept.walk.short === true,
   });
   const file = given ?? join(folder, `${protocol}-${seed}.html`);
   if (!writePage(command, "--diagram", file, page)) return undefined;

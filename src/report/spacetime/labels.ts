@@ -24,7 +24,7 @@ export const messageText = (name: string, content: string): string => {
   return `${name} ${fields.length > longest.fields ? "(hover for its fields)" : fields}`.trim();
 };
 
-const withoutPayloads = (text: string): string => {
+export const withoutPayloads = (text: string): string => {
   const shorter = text.replaceAll(/(?<=\w)\([^()]*\)/g, "");
   return shorter === text ? text : withoutPayloads(shorter);
 };

@@ -4,7 +4,7 @@ import type { TracedRun, TraceEvent } from "../../hosts/sim/trace.ts";
 import { distinct, plural } from "../../sdk/core/lists.ts";
 import { faultInWords } from "../faults.ts";
 import { conflictingOf } from "./focus.ts";
-import { messageText } from "./labels.ts";
+import { withoutPayloads } from "./labels.ts";
 
 /** A longer run is easier to follow in its diagram. */
 const maxSteps = 50;
@@ -101,7 +101,7 @@ function inputText(index: number, run: TracedRun, isAgain: boolean): string | nu
     case "delivered": {
       const { lane, name, content } = run.events[event.message] as Extract<TraceEvent, { type: "sent" }>;
       if (lane >= run.replicas) return `${replica} gets from client ${lane - run.replicas}: request ${content}`;
-      return `${replica} gets ${isAgain ? "a duplicate " : ""}from replica ${lane}: ${messageText(name, content)}`;
+      return `${replica} gets ${isAgain ? "a duplicate " : ""}from replica ${lane}: ${name} ${withoutPayloads(content)}`.trim();
     }
     case "timer":
       return timeoutText([event]);
