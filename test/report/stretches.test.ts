@@ -1,9 +1,10 @@
 /** Draws tables of results, and reads the sentences of their answers as a person would, without the code that made them. */
 import { expect, test } from "vitest";
 import { maxStretches } from "../../src/report/findings/sentences.ts";
+import { answersOf } from "../../src/report/terminal/answer.ts";
 import { createRandom } from "../../src/sdk/core/random.ts";
 import { seedGroups } from "../support/seeds.ts";
-import { decidedBy, run, sectionsOf, sourceOf, textsIn } from "./fixture.ts";
+import { decidedBy, run, textsIn } from "./fixture.ts";
 
 const letters = "ABCDEFGHI";
 const lettersIn = (text) => [...text.matchAll(/Protocol (\w)/g)].map(([, letter]) => letter);
@@ -51,7 +52,7 @@ function answerTo(table, measure, versus) {
   );
   const result = decidedBy(measure, runs);
   const sweep = { ...result.sweep, ...(versus && { versus: versus.map((protocol) => `protocol-${protocol}`) }) };
-  return textsIn(sectionsOf(sourceOf({ ...result, sweep }, []))[0].answer);
+  return textsIn(answersOf({ ...result, sweep })[0]);
 }
 
 /** Returns the indexes of the points that a sentence is about. */
