@@ -210,6 +210,17 @@ it("has every file that its entry points name", () => {
   expect(files.filter((file) => !existsSync(join(own, file)))).toEqual([]);
 });
 
+it("lends its suite to vitest, which has a time limit and no configuration", { timeout: 300_000 }, async () => {
+  const own = join(project, "with-vitest");
+  mkdirSync(own);
+  symlinkSync(join(root, "node_modules/vitest"), join(project, "node_modules/vitest"));
+  const example = readFileSync(join(project, "synod.test.ts"), "utf8");
+  writeFileSync(join(own, "synod.test.ts"), example.replace('test from "node:test"', '{ test } from "vitest"'));
+  writeFileSync(join(own, "synod.ts"), readFileSync(join(project, "synod.ts")));
+  const vitest = [join(root, "node_modules/vitest/vitest.mjs"), "run", "-t", "walks.* part 1 |proposed again"];
+  expect(await runNode(vitest, own)).toMatchObject({ code: 0, stdout: expect.stringContaining("2 passed") });
+});
+
 it("runs the example of a model", async () => {
   expect(await runNode(["queue.ts"], project)).toEqual(succeeded);
 });

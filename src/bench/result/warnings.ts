@@ -13,6 +13,7 @@ import { maintenanceText } from "./maintenance.ts";
 import { packetLossRules } from "./packet-loss.ts";
 import { nodeNameIn } from "./partitions.ts";
 import { wholePercent } from "./percent.ts";
+import { withoutNoOp } from "../../cluster/group/checks.ts";
 import type { RunResult, Warning } from "./result.ts";
 import { silenceRules } from "./silence.ts";
 import { starvation } from "./starved.ts";
@@ -277,6 +278,10 @@ const ordered = named({
         : null,
     advice: ["a replica was still catching up at the end, so the final states were not compared", "lower the load"],
   },
+  noop: {
+    detail: ({ neededCommand }) => (neededCommand ? `${withoutNoOp[0]} (rule: always reported)` : null),
+    advice: withoutNoOp,
+  },
   members: {
     detail: ({ changedTo = [], faults }) =>
       changedTo.length === 0 || (faults?.changes?.length ?? 0) > 0
@@ -495,6 +500,7 @@ type Observed = Measured & {
   readonly undecided: string | null;
   readonly budgetEffect?: "shortened" | "slowed" | null | undefined;
   readonly lagging: boolean;
+  readonly neededCommand?: boolean | undefined;
   readonly interrupted?: boolean;
   readonly changedTo?: readonly (readonly number[])[] | undefined;
 };

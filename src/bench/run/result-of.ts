@@ -251,6 +251,7 @@ const diagnosisOf = (plan: Plan, run: PlannedRun, outcome: Outcome, result: RunR
       exceptions: outcome.history?.exceptions ?? null,
       budgetEffect,
       lagging,
+      neededCommand: outcome.neededCommand,
       interrupted,
       changedTo: outcome.changedTo,
     }),

@@ -1,6 +1,7 @@
 /** `paxbench test`: runs the conformance suite of "paxbench/testing" on a protocol. */
 import { join } from "node:path";
 import * as Flags from "@oclif/core/flags";
+import type { ConformanceCase } from "../../extras/testing/case.ts";
 import { UsageError } from "../../sdk/core/errors.ts";
 import { wholeNumber } from "../../sdk/core/option.ts";
 import { Command } from "../command.ts";
@@ -49,7 +50,7 @@ export default class Test extends Command {
       default: "50",
       helpValue: "N",
       ...byDefault("50, but 3 for exec:COMMAND"),
-      description: "number of runs under random faults; there are also 400 short walks for each",
+      description: "number of runs under random faults; there are also 520 short walks for each",
     }),
     set: Flags.string({
       ...repeatable,
@@ -80,13 +81,14 @@ export default class Test extends Command {
     };
     const seeds = isExec(spec) && metadata.flags["seeds"]?.setFromDefault === true ? 3 : seedsOf(flags.seeds);
     const options = Object.fromEntries(parseSettings(flags.set));
-    const suite = isExec(spec)
+    const parts: readonly ConformanceCase[] = isExec(spec)
       ? await (
           await import("../exec-suite.ts")
         ).nodeSuite(flags.protocol, flags.set, seeds, { onRemark, onNote, onSkip }, flags.out)
       : await (
           await import("../../extras/testing/suite.ts")
         ).protocolSuite(flags.protocol, { options, seeds, onRemark });
+    const suite = wholeCasesOf(parts);
     const chosen = suite.filter(({ name }) => name.includes(flags.only));
     if (chosen.length === 0)
       throw new UsageError(
@@ -121,6 +123,15 @@ export default class Test extends Command {
     return result;
   }
 }
+
+/** This command has no time limit, so it needs no parts. */
+const wholeCasesOf = (all: readonly ConformanceCase[]): ConformanceCase[] =>
+  [...Map.groupBy(all, (one) => one.partOf ?? one).values()].map((parts) => ({
+    name: parts[0]!.partOf ?? parts[0]!.name,
+    async run() {
+      for (const { run } of parts) await run();
+    },
+  }));
 
 /** Many read only the last line, so it counts the remarks too. */
 const summaryOf = (run: TestResult["cases"], skipped: number): string => {

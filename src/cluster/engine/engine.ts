@@ -159,6 +159,16 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
     this.#proposeAlone({ client, sequence, operation: nothing }, keysOfChange(members));
   }
 
+  /** Gives the protocol a command without requests, which changes no state and for which no client waits. */
+  proposeEmpty(now: Micros): void {
+    if (this.#isByzantine) return;
+    this.#env.now = now;
+    const command = { ...noop, id: this.#nextId(), readOnly: false, keys: [everyKey] };
+    this.#observer.proposed?.(command);
+    this.#passToProtocol(command);
+    this.#deliverLoopback();
+  }
+
   transfer(successor: ReplicaId, now: Micros): void {
     this.#env.now = now;
     this.#replica.onTransfer?.(successor);

@@ -13,10 +13,10 @@ import type { GroupId } from "../group/spec.ts";
 
 export type MaintenanceType = "transfer" | "snapshot";
 
-/** Asks a replica to transfer its leadership or to take a snapshot. By default it is the first one on its node. */
+/** Asks a replica to transfer its leadership, to take a snapshot, or to propose an empty command. By default it is the first one on its node. */
 export type MaintenanceRequest = { readonly group?: GroupId } & (
   | { readonly type: "transfer"; readonly to: ReplicaId }
-  | { readonly type: "snapshot" }
+  | { readonly type: "snapshot" | "empty" }
 );
 
 /** A replica's reply to the request for a snapshot. */

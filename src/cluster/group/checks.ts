@@ -80,6 +80,7 @@ export class GroupChecks {
   readonly #checkers: readonly { readonly violations: readonly Violation[] }[];
   readonly #journalLoss: JournalLoss;
   readonly #converges: boolean;
+  #beforeCommand: readonly Violation[] = [];
 
   constructor({
     replicas,
@@ -147,11 +148,18 @@ export class GroupChecks {
     return counts.size <= 1 && this.divergences(group).length === 0 && this.missingRequests(group).length === 0;
   }
 
+  /** The host calls this before it gives an unsettled group one more command. A replica that then lacks only that has not caught up. */
+  beforeCommand(group: GroupState): void {
+    this.#beforeCommand = [...this.divergences(group), ...this.missingRequests(group)];
+  }
+
   verdict(ending: Ending): Evidence {
     const { states, followed = [...states.keys()], copies, unanswered, isFinal = true } = ending;
     const divergences = isFinal ? this.divergences(ending) : [];
     // A request is not lost just because a replica lags, or because the group has stopped deciding.
     const isCaughtUp = isFinal && unanswered === 0 && divergences.length === 0;
+    const missing = isCaughtUp ? this.missingRequests(ending) : [];
+    const staysBehind = isCaughtUp && missing.length === 0 && this.#beforeCommand.length > 0 && !this.isSettled(ending);
     const { agreement, leaders, assertedSteps } = this;
     const { executions } = this.ledgers;
     const [total, most] = [executions.reduce((sum, count) => sum + count, 0), Math.max(...executions)];
@@ -170,7 +178,7 @@ export class GroupChecks {
       violations: [
         ...this.#checkers.flatMap(({ violations }) => violations),
         ...divergences,
-        ...(isCaughtUp ? this.missingRequests(ending) : []),
+        ...(staysBehind ? this.#beforeCommand : missing),
       ],
       examined,
     };
@@ -183,6 +191,12 @@ export class GroupChecks {
     return this.#journalLoss.attribute(verdict, this.ledgers, replicas, durability);
   }
 }
+
+/** A plug-in gets this warning in place of a violation, because nothing is lost. */
+export const withoutNoOp = [
+  "the replicas agreed only after one more request, as they do if a new leader commits the entries of earlier terms only with an entry of its own",
+  "let a new leader propose a no-op",
+] as const;
 
 const groupChecks = [
   "agreement",

@@ -12,6 +12,7 @@ import { firstReplicas, millisecond, second } from "../../sdk/core/ids.ts";
 import type { Protocol } from "../../sdk/core/protocol.ts";
 import type { Workload } from "../../sdk/core/workload.ts";
 import { isTreachery, type FaultCounts, type Step } from "../../cluster/faults/scenario.ts";
+import { withoutNoOp } from "../../cluster/group/checks.ts";
 import { Layout } from "../../cluster/group/layout.ts";
 import { Coverage } from "../../hosts/sim/coverage.ts";
 import { FloodError, simulate, type SimulationOutcome } from "../../hosts/sim/simulation.ts";
@@ -76,9 +77,13 @@ export interface Subject {
   readonly workloadOptions: object;
   /** If this is true, a lack of progress with limited bandwidth or a steady load is only a remark; see remarks.ts. */
   readonly lenient?: boolean;
+  /** If this is true, replicas that agree only after one more command get a remark. The built-in protocols must not need one. */
+  readonly isPlugin?: boolean;
   /** Wraps a run's workload after all variations, to record or replay its operations. */
   readonly intercept?: (workload: Workload) => Workload;
 }
+
+export const noOpRemark: Finding = { kind: "converged", detail: withoutNoOp.join("; ") };
 
 /** Limits each client's rate, so that a broken protocol which answers at once does not produce millions of commands. */
 const shortestTurn = 20 * millisecond;
@@ -174,11 +179,13 @@ export const prepareCase = (given: Subject, fuzzCase: FuzzCase, hooks: Simulatio
   };
   const checker = steady && new ProgressChecker(protocol, options, { ...fuzzCase, steady });
   const isLenient = subject.lenient === true && isStressed(fuzzCase);
+  const atEnd: Finding[] = [];
+  const neededCommand = subject.isPlugin === true ? () => void atEnd.push(noOpRemark) : undefined;
   /** Separates the remarks. Findings of the kinds in `delays` may mean no more than that the cluster was too slow. */
   const classified = (all: readonly Finding[], delays: readonly Finding["kind"][]) => {
     const remarks = isLenient ? all.filter(({ kind }) => delays.includes(kind)) : [];
     const failures = all.filter((finding) => !remarks.includes(finding));
-    return { findings: withMistakeFirst(subject, history, failures, seed), remarks };
+    return { findings: withMistakeFirst(subject, history, failures, seed), remarks: [...remarks, ...atEnd] };
   };
   const outcomeOf = (outcome: SimulationOutcome): CaseOutcome => {
     const { violations, failed, unknown, settledAfter, faults, excluded, statuses, stalledGroup, moves } = outcome;
@@ -246,7 +253,7 @@ export const prepareCase = (given: Subject, fuzzCase: FuzzCase, hooks: Simulatio
     };
   };
   const counting = isStressed(fuzzCase) ? countingBytes(hooks, fuzzCase, checker) : hooks;
-  return { settings, hooks: { ...counting, history, coverage }, serviceHistory, outcomeOf, failureOf };
+  return { settings, hooks: { ...counting, history, coverage, neededCommand }, serviceHistory, outcomeOf, failureOf };
 };
 
 /** Adds hooks that feed the checker, and end the run before a protocol that keeps repeating long values fills the memory. */

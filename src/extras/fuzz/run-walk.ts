@@ -11,7 +11,14 @@ import { Walk } from "../walk/walk.ts";
 import { workloadOptionsIn } from "./conditions.ts";
 import { stateMachineOf, withMistakeFirst } from "./machine.ts";
 import { managerOf } from "./partitions.ts";
-import { countAbsentReads, historyFindings, type CaseOutcome, type Finding, type Subject } from "./run-case.ts";
+import {
+  countAbsentReads,
+  historyFindings,
+  noOpRemark,
+  type CaseOutcome,
+  type Finding,
+  type Subject,
+} from "./run-case.ts";
 import type { WalkCase } from "./schema.ts";
 import { ServiceHistory } from "./service-checker.ts";
 import { transactionSettingsOf } from "./transactions.ts";
@@ -71,13 +78,18 @@ export const runWalk = (
     if (walk.violation !== undefined) break;
     if (walk.do(step)) steps.push(step);
   }
+  const remarks: Finding[] = [];
+  const neededCommand = subject.isPlugin === true ? () => void remarks.push(noOpRemark) : undefined;
   const { findings, undecided } =
-    walk.violation === undefined && (given.short === true || settle(walk)) && walk.violation === undefined
+    walk.violation === undefined &&
+    (given.short === true || settle(walk, neededCommand)) &&
+    walk.violation === undefined
       ? historyFindings(subject, history, trace, given)
       : { findings: [findingOf(walk)], undecided: 0 };
   countAbsentReads(history, coverage);
   return {
     findings: withMistakeFirst(subject, history, findings, seed),
+    remarks,
     reached: coverage.counts,
     commands: history.invoked + (serviceHistory?.requests ?? 0),
     faults: countsOf(steps),

@@ -4,7 +4,7 @@
  */
 import { redirectConsole } from "../../hosts/plugins/worker-console.ts";
 import { keepingRefusals } from "../../hosts/plugins/refusals.ts";
-import { loadProtocol, loadWorkload } from "../../hosts/plugins/modules.ts";
+import { isBuiltIn, loadProtocol, loadWorkload } from "../../hosts/plugins/modules.ts";
 import { withFiles } from "../../hosts/plugins/option-files.ts";
 import { statesOf } from "../../hosts/sim/coverage.ts";
 import { latestRevision } from "../../hosts/sim/revisions.ts";
@@ -123,6 +123,7 @@ const subjectOf = async (spec: SubjectSpec): Promise<Subject> => {
     workload,
     workloadOptions: withFiles(workload, workloadOptions),
     lenient: !promisesProgress(spec),
+    isPlugin: !isBuiltIn(protocol),
   };
 };
 

@@ -37,6 +37,10 @@ interface Kind {
   readonly variety: Variety;
   /** More of these walks have five members, and spares. */
   readonly isLarge?: true;
+  /** A short walk usually has this many members, or else three. */
+  readonly members?: number;
+  /** These walks look for rare mistakes, so they run after the others. */
+  readonly runsLast?: true;
 }
 
 const long: Kind = { steps: anySteps, variety: { options: 1, tries: 0, largerQuorums: 1, mix: 0.3, usualReads: 0.4 } };
@@ -66,18 +70,37 @@ const inTurns: Kind = {
   variety: { options: 0.4, tries: 0, largerQuorums: 0.3, mix: 0.03, usualReads: 0.6 },
 };
 
-const inTerms: Kind = { ...inTurns, steps: (walk, random) => new Terms(walk, random).steps() };
+// Five is the fewest at which a minority has a leader and a follower, or can count a vote twice and win.
+const inTerms: Kind = { ...inTurns, steps: (walk, random) => new Terms(walk, random).steps(), members: 5 };
 
-/** The number of a seed's walks in the mode `short`. With partitions or transactions it has a twentieth of them. */
-export const shortWalksPerSeed = 200;
+const withOneRequest: Kind = {
+  ...inTurns,
+  steps: (walk, random) => new Turns(walk, random, true).steps(),
+  runsLast: true,
+};
+
+const withRestarts: Kind = {
+  ...inTerms,
+  steps: (walk, random) => new Terms(walk, random, true).steps(),
+  runsLast: true,
+};
+
+/** The number of a seed's walks in the mode `short`. With partitions or transactions it has about a twentieth of them. */
+export const shortWalksPerSeed = 260;
 
 const repeated = (kind: Kind, times: number): Kind[] => Array.from({ length: times }, () => kind);
 
 /** Returns the kinds of a seed's walks. They run from the last to the first, because the last ones finish sooner. */
 export const kindsOf = ({ protocol }: Subject, limits: CaseLimits): Kind[] => {
   if (limits.mode === "short") {
-    const tenth = shortWalksPerSeed / (hasPartitions(limits) || hasTransactions(limits) ? 20 : 1) / 10;
-    return [...repeated(inTerms, tenth), ...repeated(inTurns, 9 * tenth)];
+    const shares = [
+      [inTerms, 1],
+      [inTurns, 9],
+      [withRestarts, 1],
+      [withOneRequest, 2],
+    ] as const;
+    const unit = hasPartitions(limits) || hasTransactions(limits) ? 1 : shortWalksPerSeed / 13;
+    return shares.flatMap(([kind, share]) => repeated(kind, Math.ceil(share * unit)));
   }
   if (hasPartitions(limits)) return repeated(withMoves, 2);
   if (hasTransactions(limits)) return [long, inActs, inEpisodes];
@@ -97,9 +120,13 @@ export const kindsOf = ({ protocol }: Subject, limits: CaseLimits): Kind[] => {
 export const walkSeed = (subject: Subject, seed: number, limits: CaseLimits, onWalk = (): void => {}): CaseOutcome => {
   const outcomes: CaseOutcome[] = [];
   const kinds = kindsOf(subject, limits);
-  for (let nth = kinds.length - 1; nth >= 0 && (outcomes.at(-1)?.findings.length ?? 0) === 0; nth--) {
+  const { usual = [], last = [] } = Object.groupBy([...kinds.keys()].reverse(), (nth) =>
+    kinds[nth]!.runsLast ? "last" : "usual",
+  );
+  for (const nth of [...usual, ...last]) {
     onWalk();
     outcomes.push(walkOnce(subject, seed, nth, limits, kinds[nth]));
+    if (outcomes.at(-1)!.findings.length > 0) break;
   }
   const faults: FaultCounts = {};
   const reached = new Map<string, number>();
@@ -116,7 +143,10 @@ export const walkSeed = (subject: Subject, seed: number, limits: CaseLimits, onW
     reached,
     shortWalks: limits.mode === "short" ? outcomes.length : 0,
     // The few walks with partitions or transactions may miss those states by chance.
-    remarks: outcomes.length === shortWalksPerSeed ? neverReached(outcomes, limits) : [],
+    remarks:
+      outcomes.length === shortWalksPerSeed
+        ? neverReached(outcomes, limits)
+        : outcomes.flatMap(({ remarks = [] }) => remarks),
   };
 };
 
@@ -146,10 +176,8 @@ export const walkOnce = (
   const random = streamFor("");
   // A short walk usually has the smallest cluster, and neither spares nor the service.
   const isPlain = isShort && random.below(5) > 0;
-  const { steps, variety, isLarge = false } = kind;
+  const { steps, variety, isLarge = false, members: needed = 3 } = kind;
   const drawn = sizeOf(random, limits.sizes);
-  // Five is the fewest at which a minority has a leader and a follower, or can count a vote twice and win.
-  const needed = kind === inTerms ? 5 : 3;
   const smallest = limits.sizes?.find((size) => size >= needed) ?? needed;
   const preferred = isLarge ? [3, 5, 5, drawn][random.below(4)]! : isPlain ? smallest : drawn;
   const members = limits.replicas ?? (limits.sizes?.includes(preferred) === false ? drawn : preferred);

@@ -15,6 +15,8 @@ export interface ConformanceCase {
   readonly name: string;
   /** Throws an `Error` that says what is wrong and how to replay it. The outcome is deterministic. */
   readonly run: () => Promise<void>;
+  /** A long case is divided, so that each part stays within a test runner's time limit. This is the name of the whole. */
+  readonly partOf?: string;
 }
 
 export const failureText = (name: string, lines: readonly string[], replay: string): string =>
@@ -33,6 +35,8 @@ export interface Tested extends Subject {
   readonly set: Readonly<Record<string, string>>;
   /** This is the smallest cluster that the protocol accepts, with at least three replicas if possible. */
   readonly replicas: number;
+  /** The hook of that name, which only a plug-in has. */
+  readonly neededCommand?: (() => void) | undefined;
 }
 
 /**
@@ -77,14 +81,14 @@ export function* checkedRun(
   { steps, ...run }: TestRun & { readonly steps?: readonly Step[] },
   hooks: SimulationHooks = {},
 ): Generator<string, SimulationOutcome> {
-  const { protocol, replicas, set: options } = tested;
+  const { protocol, replicas, set: options, neededCommand } = tested;
   const scenario = steps === undefined ? null : { name: "conformance", steps };
   // Only the history shows what the reads of registers have returned.
   const history = capabilitiesOf(protocol).registers && run.mixed !== undefined ? new RecordedHistory() : null;
   const outcome = simulateProtocol(
     protocol,
     { replicas, options, shortestTurn, scenario, ...run },
-    { ...bounded(), ...hooks, ...(history && { history }) },
+    { ...bounded(), neededCommand, ...hooks, ...(history && { history }) },
   );
   const { violations, failed, unknown, recorder, executedCommands, statuses } = outcome;
   for (const { check, detail } of violations) yield `${check}: ${detail}`;

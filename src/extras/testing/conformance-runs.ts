@@ -116,6 +116,15 @@ const conformanceRuns: readonly ConformanceRun[] = [
     },
   },
   {
+    // Its log then has a long tail that no other replica has, and it is repaired with several messages.
+    name: "a leader that is cut off, dies and comes back",
+    run: {
+      replicas: 3,
+      duration: 8 * second,
+      scenario: scenario([1, { type: "isolate", replica: 0 }], [4, ...crash(0)], [5, restart, heal]),
+    },
+  },
+  {
     name: "a link that is cut one way for a while",
     run: { replicas: 3, duration: 8 * second, scenario: scenario([1, { type: "cut", from: 0, to: 2 }], [4, heal]) },
   },

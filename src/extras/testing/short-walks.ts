@@ -11,17 +11,20 @@ import { limitsFor } from "../fuzz/sizes.ts";
 import { shortWalksPerSeed, walkSeed } from "../fuzz/walked.ts";
 import { failureText, type ConformanceCase } from "./case.ts";
 
-/** Its work is a fixed number of walks, so that its verdict is the same on every machine. */
-export const shortWalksCase = (
+/** These seeds take less time than the other long cases of the suite. */
+const seedsPerPart = 10;
+
+/** Returns the parts of the case. Their work is a fixed number of walks, so that the verdict is the same on every machine. */
+export const shortWalksCases = (
   subject: Subject,
   seeds: number,
   typed: Parameters<typeof replayOf>[0],
   onRemark: (remark: string) => void,
-): ConformanceCase => {
+): ConformanceCase[] => {
   const name = `${plural(seeds * shortWalksPerSeed, "short walk")} from a fresh cluster`;
   const limits = { ...limitsFor(subject.protocol, subject.options), mode: "short" } as const;
-  const run = async (): Promise<void> => {
-    for (let seed = 1; seed <= seeds; seed++) {
+  const run = async (first: number): Promise<void> => {
+    for (let seed = first; seed < first + seedsPerPart && seed <= seeds; seed++) {
       const { findings, walk: whole, remarks = [] } = walkSeed(subject, seed, limits);
       for (const { detail } of remarks) onRemark(detail);
       if (findings[0] === undefined) continue;
@@ -37,5 +40,10 @@ export const shortWalksCase = (
       throw new Error(failureText(name, lines.flat(), replayOf(typed, { seed, limits: { mode: "short" } })));
     }
   };
-  return { name, run };
+  const parts = Math.ceil(seeds / seedsPerPart);
+  return Array.from({ length: parts }, (_, part) => ({
+    name: `${name}, part ${part + 1} of ${parts}`,
+    partOf: name,
+    run: () => run(1 + part * seedsPerPart),
+  }));
 };

@@ -14,13 +14,20 @@ import type { Scenario } from "../../cluster/faults/scenario.ts";
 import { caseOf, type CaseLimits, type FuzzCase, type Mode } from "../fuzz/case.ts";
 import { promisesProgress } from "../fuzz/remarks.ts";
 import { replayOf } from "../fuzz/replay.ts";
-import { runCase, type Finding, type Subject } from "../fuzz/run-case.ts";
+import { noOpRemark, runCase, type Finding, type Subject } from "../fuzz/run-case.ts";
 import { shrink } from "../fuzz/shrink.ts";
 import { limitsFor } from "../fuzz/sizes.ts";
 import { timedCaseOf } from "../fuzz/timed.ts";
 import { walkSeed } from "../fuzz/walked.ts";
 import { aliased, settingsFor } from "../../hosts/plugins/alias.ts";
-import { accepts, loadProtocol, loadWorkload, resolvePlugin, validateOptions } from "../../hosts/plugins/modules.ts";
+import {
+  accepts,
+  isBuiltIn,
+  loadProtocol,
+  loadWorkload,
+  resolvePlugin,
+  validateOptions,
+} from "../../hosts/plugins/modules.ts";
 import { abilityCases } from "./abilities.ts";
 import {
   bounded,
@@ -35,7 +42,7 @@ import {
 import { decoded, encoded } from "./codecs.ts";
 import { linkPatterns, patternText, serviceUnder } from "./link-patterns.ts";
 import { progressRunsFor } from "./progress-runs.ts";
-import { shortWalksCase } from "./short-walks.ts";
+import { shortWalksCases } from "./short-walks.ts";
 import { simulateProtocol, traceOf, type TestRun } from "./simulation.ts";
 import { takeoverCases } from "./takeovers.ts";
 import { conformanceRunsFor } from "./conformance-runs.ts";
@@ -46,7 +53,7 @@ export interface SuiteOptions {
   /** The protocol's options, as after `--set`. */
   readonly options?: Readonly<Record<string, string>>;
   /**
-   * The number of runs under random faults, 50 by default. There are 400 short walks for each. With fewer, only that share of the
+   * The number of runs under random faults, 50 by default. There are 520 short walks for each. With fewer, only that share of the
    * link patterns and schedules runs.
    */
   readonly seeds?: number;
@@ -82,7 +89,8 @@ export const protocolSuite = async (
   const given = { options: own, shortestTurn };
   const subject = await subjectOf(url, values, Object.keys(own));
   const few = sizes.find((replicas) => replicas >= 3) ?? sizes.at(-1)!;
-  const tested = { ...subject, set: own, replicas: few };
+  const neededCommand = subject.isPlugin === true ? () => onRemark(noOpRemark.detail) : undefined;
+  const tested = { ...subject, set: own, replicas: few, neededCommand };
   const cases: Case[] = [
     ...codecCases(module),
     ...conformanceRunsFor(sizes)
@@ -98,7 +106,7 @@ export const protocolSuite = async (
       scenario: leaderCrash,
       ...given,
     }),
-    ...linkPatternCases(module, sizes, values, { options: own, share: seeds / usualSeeds, onRemark }),
+    ...linkPatternCases(module, sizes, values, { options: own, share: seeds / usualSeeds, onRemark }, neededCommand),
     ...progressCases(subject, sizes, onRemark),
   ];
   return [
@@ -219,6 +227,7 @@ const linkPatternCases = (
   sizes: readonly number[],
   values: object,
   { options, share, onRemark }: Required<Pick<SuiteOptions, "options" | "onRemark">> & { readonly share: number },
+  neededCommand: (() => void) | undefined,
 ): Case[] => {
   const replicas = [5, 4, 3].find((size) => sizes.includes(size));
   if (replicas === undefined) return [];
@@ -232,7 +241,12 @@ const linkPatternCases = (
   const failures = function* () {
     const failing = { stopped: [] as string[], interrupted: [] as string[] };
     for (const pattern of patterns) {
-      const { state, violations } = serviceUnder(protocol, [pattern], { replicas, options }, bounded());
+      const { state, violations } = serviceUnder(
+        protocol,
+        [pattern],
+        { replicas, options },
+        { ...bounded(), neededCommand },
+      );
       if (violations.length > 0) return yield* violations.map((text) => `${text}, with ${patternText(pattern)}`);
       if (state !== "serves") failing[state].push(patternText(pattern));
     }
@@ -274,7 +288,7 @@ const subjectOf = async (url: string, options: object, typed: readonly string[])
   const [protocol, workload] = [await loadProtocol(url), await loadWorkload(workloadUrl)];
   const workloadOptions = optionsOf(workload, { registers: String(capabilitiesOf(protocol).registers) });
   const spec = { protocol: url, options, typed, workload: workloadUrl, workloadOptions };
-  return { ...spec, protocol, workload, lenient: !promisesProgress(spec) };
+  return { ...spec, protocol, workload, lenient: !promisesProgress(spec), isPlugin: !isBuiltIn(url) };
 };
 
 type OnRemark = NonNullable<SuiteOptions["onRemark"]>;
@@ -304,7 +318,8 @@ const fuzzCases = (
       const draw = (within: CaseLimits): FuzzCase => timedCaseOf(subject, seed, within);
       const { findings, remarks = [] } = runCase(subject, draw(limits));
       const [[first], [remark]] = [findings, remarks];
-      if (remark !== undefined) onRemark(`seed ${seed}, ${remark.kind}: ${remark.detail}`);
+      if (remark !== undefined)
+        onRemark(remark === noOpRemark ? remark.detail : `seed ${seed}, ${remark.kind}: ${remark.detail}`);
       if (first !== undefined) {
         const { finding, limits: smallest } = await shrink(draw, limits, first, attemptsAt(subject, first));
         throw new Error(
@@ -317,7 +332,9 @@ const fuzzCases = (
       }
       if (mode !== undefined) continue;
       const inSteps: CaseLimits = { sizes, changesMembers, readBy, mode: "steps" };
-      const [other] = walkSeed(subject, seed, inSteps).findings;
+      const walked = walkSeed(subject, seed, inSteps);
+      for (const { detail } of walked.remarks ?? []) onRemark(detail);
+      const [other] = walked.findings;
       if (other !== undefined)
         throw new Error(
           failureText(
@@ -339,7 +356,7 @@ const fuzzCases = (
       accepts(protocol, options, sizes[0]!, kind),
   );
   return [
-    shortWalksCase(subject, 2 * seeds, typed, onRemark),
+    ...shortWalksCases(subject, 2 * seeds, typed, onRemark),
     caseFor("random faults", seeds, "log"),
     ...kinds.map((kind) => caseFor(`${kind} reads under faults`, Math.ceil(seeds / kinds.length), kind)),
     caseFor("faults on narrow links", Math.ceil(seeds / 10), "log", "narrow"),

@@ -25,21 +25,30 @@ const requestTimeout: Micros = 2 * second;
 /** A walk that sends more messages than this for each group will not settle. A correct protocol sends about a hundredth of it. */
 const maxMessages = 300_000;
 
-/** Returns false if the walk did not settle in time. A violation ends it early, and then the result is true. */
-export const settle = (walk: Walk): boolean => {
+/**
+ * Returns false if the walk did not settle in time. A violation ends it early, and then the result is true. A leader may be elected
+ * after the last request; see `SimulationHooks.neededCommand`.
+ */
+export const settle = (walk: Walk, neededCommand?: () => void): boolean => {
   const { nodes, operator, lost, settings } = walk;
+  const drains = (unplugs: boolean): boolean => {
+    if (drain(walk, unplugs)) return true;
+    if (neededCommand === undefined || !isAnswered(walk) || !drain(walk, false)) return false;
+    neededCommand();
+    return true;
+  };
   walk.apply({ type: "partition", groups: [] });
   for (const replica of nodes.keys()) walk.apply({ type: "restart", replica, compacts: false });
   // A protocol need not complete a change to members of which one is gone for good.
   if (((operator.pending ?? 0) & lost) !== 0) operator.pending = null;
-  if (!drain(walk, false)) return false;
+  if (!drains(false)) return false;
   // With partitions the nodes cannot be unplugged, because other groups may need them.
   if (settings.spares === undefined || settings.partitioning !== undefined || walk.violation !== undefined) return true;
   // The spares replace all members. Without spares, half of the members stay.
   const [all, spares] = [alive(walk, firstReplicas(nodes.length)), sparesOf(walk)];
   const members = spares.length > 0 ? spares : all.slice(all.length >> 1);
   walk.apply({ type: "change", replica: alive(walk, operator.members)[0]!, members });
-  return drain(walk, true);
+  return drains(true);
 };
 
 /** Returns why a walk did not settle. */
@@ -95,16 +104,15 @@ const drain = (walk: Walk, unplugs: boolean): boolean => {
       unplugAllButQuorum(walk);
     }
     if (walk.violation !== undefined) return true;
-    const isAnswered =
-      operator.pending === null &&
-      !walk.agents.areBusy &&
-      walk.load.busy.length === 0 &&
-      !clients.some((_, client) => isOpen(client));
+    const isIdle = isAnswered(walk) && !clients.some((_, client) => isOpen(client));
     const isSettled = (group: CheckedGroup): boolean => group.checks.isSettled(stateOf(walk, group));
-    if (walk.flights.length === 0 && isAnswered && walk.groups.every(isSettled)) return true;
+    if (walk.flights.length === 0 && isIdle && walk.groups.every(isSettled)) return true;
   }
   return false;
 };
+
+const isAnswered = ({ operator, agents, load }: Walk): boolean =>
+  operator.pending === null && !agents.areBusy && load.busy.length === 0;
 
 /** An answered change promises that no other replica is needed. What the unplugged nodes have just sent is lost, too. */
 const unplugAllButQuorum = (walk: Walk): void => {

@@ -4,14 +4,25 @@
  * arrived by then are late: they may arrive in any later turn, or never.
  */
 import { hasReplica, majorityOf, membersOf, type ReplicaId } from "../../sdk/core/ids.ts";
-import { shuffled } from "../../sdk/core/random.ts";
+import { type Random, shuffled } from "../../sdk/core/random.ts";
 import { nextMembers } from "./other-members.ts";
 import { fresh, late, never, ShortWalk } from "./short-walk.ts";
 import type { Step } from "./step.ts";
 import { quorumOf } from "./tolerance.ts";
+import type { Walk } from "./walk.ts";
 
 export class Turns extends ShortWalk {
   #actor: ReplicaId | null = null;
+  readonly #hasOneRequest: boolean;
+
+  /**
+   * Without a leader, each request has an instance of its own, and few ballots compete for it. With `hasOneRequest`, all later turns
+   * recover the first request instead, which can take several timeouts.
+   */
+  constructor(walk: Walk, random: Random, hasOneRequest = false) {
+    super(walk, random);
+    this.#hasOneRequest = hasOneRequest;
+  }
 
   *steps(): Generator<Step> {
     const { nodes, excludes, settings } = this.walk;
@@ -28,11 +39,13 @@ export class Turns extends ShortWalk {
       withoutDecider: this.of([0.5, 0.9, 0.9]),
       unannounced: this.of([0.5, 1, 1]),
     };
-    for (let left = this.of([6, 9, 12]); left > 0; left--) yield* this.#turn();
+    if (this.#hasOneRequest) this.rates = { ...this.rates, crash: 0, cut: 0, withoutDecider: 0.95, unannounced: 1 };
+    for (let left = this.#hasOneRequest ? 8 : this.of([6, 9, 12]); left > 0; left--) yield* this.#turn();
   }
 
   *#turn(): Generator<Step> {
     const { walk } = this;
+    const isFirst = this.#actor === null;
     const reach = this.#reach();
     const actor = (this.#actor = reach[0]!);
     yield* this.#faults(reach);
@@ -40,19 +53,19 @@ export class Turns extends ShortWalk {
     for (const flight of walk.flights)
       if (flight.waitsUntil !== never) flight.waitsUntil = share > 0 && this.is(share) ? fresh : late;
     // Some turns only continue an exchange that was cut off.
-    const resumed = this.is(0.3) ? this.pick(late, reach, reach) : undefined;
+    const resumed = this.is(0.3) && !(isFirst && this.#hasOneRequest) ? this.pick(late, reach, reach) : undefined;
     if (resumed !== undefined) resumed.waitsUntil = fresh;
     else if (this.is(this.rates.change))
       yield { type: "change", replica: actor, members: nextMembers(walk, this.random) };
     else {
-      const asks = this.is(0.85);
+      const asks = this.#hasOneRequest ? isFirst : this.is(0.85);
       if (asks) yield this.request(actor);
       if (!asks || this.is(0.2)) yield* this.timeouts.of(actor);
     }
     yield* this.exchange({
       reach,
-      writes: this.of([0, 1, 1, 2, 3, 4, 9, 9, 9]),
-      timeouts: resumed === undefined ? this.of([1, 1, 3]) : 0,
+      writes: this.of(this.#hasOneRequest ? [1, 2, 2, 3, 9, 9] : [0, 1, 1, 2, 3, 4, 9, 9, 9]),
+      timeouts: resumed === undefined ? this.of(this.#hasOneRequest ? [4] : [1, 1, 3]) : 0,
       endsEarly: this.is(0.7),
       slow: walk.settings.syncsAtOnce !== true && this.is(0.3) ? this.of(reach) : undefined,
     });

@@ -18,14 +18,15 @@ export const nodeEvent = {
   proposed: 7,
   /** The payload is a function that gives the replica a message of a gateway. */
   gateway: 8,
+  empty: 9,
   // The remaining events concern all replicas of the node.
   /** The node's incarnation. */
-  synced: 9,
+  synced: 10,
   /** The peer, and 1 if the link is up. */
-  link: 10,
-  started: 11,
+  link: 11,
+  started: 12,
   /** The payload is an input for the node's agent. */
-  agent: 12,
+  agent: 13,
 } as const;
 
 const typeBits = 4;

@@ -106,6 +106,8 @@ export class SimulatedReplica extends CheckedReplica implements EngineHost {
         return engine.change(this.#operator, a, b as ReplicaSet, now);
       case nodeEvent.transfer:
         return engine.transfer(a, now);
+      case nodeEvent.empty:
+        return engine.proposeEmpty(now);
       case nodeEvent.snapshot:
         return this.#snapshot(engine);
       case nodeEvent.timer:

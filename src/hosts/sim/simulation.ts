@@ -41,6 +41,7 @@ import { Causes } from "./explain/causes.ts";
 import type { Explanation } from "./explain/explanation.ts";
 import { SimulatedFaults } from "./faults.ts";
 import { Network } from "./network.ts";
+import { eventFor, nodeEvent } from "./node-events.ts";
 import { SimulatedOperator } from "./operator.ts";
 import { SharedMachine } from "./shared-machine.ts";
 import { SimulatedLoad } from "./simulated-load.ts";
@@ -421,6 +422,25 @@ class Simulation implements World {
     const { generator } = this.load;
     generator.stop();
     this.#faults.end(from);
+    let { end, states } = this.#settle(from);
+    if (states === null && this.hooks.neededCommand && this.#isIdle) {
+      this.#runUntil(end);
+      for (const [id, state] of this.#states().entries()) this.groups[id]!.checks.beforeCommand(state);
+      for (const { id, spec } of this.groups)
+        for (const node of spec.nodes) this.queue.push(end, this.nodes[node]!, eventFor(id, nodeEvent.empty));
+      ({ end, states } = this.#settle(end));
+      if (states !== null) this.hooks.neededCommand();
+    }
+    if (states !== null) return { settledAfter: end - from, states };
+    generator.giveUp();
+    // The last attempts may still be answered or rejected.
+    this.#runUntil(end + this.settings.requestTimeout);
+    return { settledAfter: null, states: this.#states() };
+  }
+
+  /** Runs until the cluster has settled, and returns the states. They are null if it takes too long. */
+  #settle(from: Micros): { readonly end: Micros; readonly states: GroupState[] | null } {
+    const { generator } = this.load;
     const { transmitting } = this.network;
     const transferTime = (): Micros => Math.min(Math.round(this.network.transmitting - transmitting), maxTransferTime);
     // Each move or change of members that completes gives the next one, and the new members, their own time.
@@ -431,23 +451,19 @@ class Simulation implements World {
       );
     for (let end = from + drainStep; end <= limit(); end += drainStep) {
       this.#runUntil(end);
-      if (
-        generator.open > 0 ||
-        this.steps.some(({ expectsChange }) => expectsChange) ||
-        this.#faults.ranges.expectsMove
-      )
-        continue;
-      if (generator.beginSample()) continue;
+      if (!this.#isIdle || generator.beginSample()) continue;
       this.#noteAcknowledgements();
       if (this.operators.some(({ operator }) => operator.busy)) continue;
       const states = this.#states();
-      if (this.groups.every(({ id, checks }) => checks.isSettled(states[id]!)))
-        return { settledAfter: end - from, states };
+      if (this.groups.every(({ id, checks }) => checks.isSettled(states[id]!))) return { end, states };
     }
-    generator.giveUp();
-    // The last attempts may still be answered or rejected.
-    this.#runUntil(limit() + this.settings.requestTimeout);
-    return { settledAfter: null, states: this.#states() };
+    return { end: limit(), states: null };
+  }
+
+  /** This is true if no request, change of members or move is open. */
+  get #isIdle(): boolean {
+    const expectsChange = this.steps.some((steps) => steps.expectsChange);
+    return this.load.generator.open === 0 && !expectsChange && !this.#faults.ranges.expectsMove;
   }
 
   #replicasOf({ id, spec }: CheckedGroup): SimulatedReplica[] {

@@ -102,6 +102,11 @@ export interface SimulationHooks {
   led?(now: Micros, replica: ReplicaId): void;
   /** A replica has executed a change of members. */
   changed?(now: Micros, replica: ReplicaId): void;
+  /**
+   * With this hook, replicas that still differ at the end get one more command, and it is called if they agree after that. A new
+   * leader without a no-op commits the entries of earlier terms only with the next command.
+   */
+  readonly neededCommand?: (() => void) | undefined;
   /** This share of the preparation is done, from 0 to 1. */
   prepared?(share: number): void;
   /** Called every virtual second, with the time since the load began. */

@@ -5,7 +5,7 @@ import { shrinkWalk } from "../../../src/extras/fuzz/shrink-walk.ts";
 import { limitsFor } from "../../../src/extras/fuzz/sizes.ts";
 import { limitsOf } from "../../../src/extras/fuzz/task.ts";
 import { walkOnce, walkSeed } from "../../../src/extras/fuzz/walked.ts";
-import { shortWalksCase } from "../../../src/extras/testing/short-walks.ts";
+import { shortWalksCases } from "../../../src/extras/testing/short-walks.ts";
 import { Trace } from "../../../src/hosts/sim/trace.ts";
 import { storyOf } from "../../../src/report/spacetime/story.ts";
 import { loadSubject } from "../../mutants/hunter.ts";
@@ -63,7 +63,7 @@ test("they meet a protocol's other abilities, and no ability that it lacks", sim
 test("they run with partitions and transactions, and with traitors", simulation, async () => {
   const raft = await loadSubject({ protocol: "raft" });
   const outcome = walkSeed(raft, 1, { ...short, partitions: 2, transactions: "all" });
-  expect(outcome).toMatchObject({ findings: [], shortWalks: 10, walk: { partitioning: {}, transactions: {} } });
+  expect(outcome).toMatchObject({ findings: [], shortWalks: 13, walk: { partitioning: {}, transactions: {} } });
   const walks = walksOf(await loadSubject({ protocol: "pbft" }), 30);
   expect(walks.some(({ walk }) => walk.steps.some(({ type }) => type === "betray"))).toBe(true);
 });
@@ -134,7 +134,7 @@ test.each([
 test("walks in which nothing is decided get a warning", simulation, async () => {
   expect(walkSeed(ticking(Infinity), 1, short)).toMatchObject({ findings: [], remarks: [{ kind: "liveness" }] });
   const remarks = [];
-  await shortWalksCase(ticking(Infinity), 1, {}, (remark) => remarks.push(remark)).run();
+  await shortWalksCases(ticking(Infinity), 1, {}, (remark) => remarks.push(remark))[0].run();
   expect(remarks).toHaveLength(1);
   for (const subject of [synod, await loadSubject({ protocol: "abd" })])
     expect(walkSeed(subject, 1, short).remarks).toEqual([]);

@@ -29,7 +29,12 @@ export const runWithGateways = async (
     const remarks = own.filter(({ kind }) => kind === "progress" && subject.lenient === true);
     // What the gateways find may follow from a fault of the cluster, so that comes first.
     const findings = [...outcome.findings, ...own.filter((finding) => !remarks.includes(finding))];
-    return { ...outcome, findings, remarks, commands: outcome.commands + service.requests };
+    return {
+      ...outcome,
+      findings,
+      remarks: [...remarks, ...(outcome.remarks ?? [])],
+      commands: outcome.commands + service.requests,
+    };
   } catch (error) {
     return run.failureOf(error);
   }

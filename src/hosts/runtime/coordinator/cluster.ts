@@ -41,7 +41,7 @@ export interface Cluster {
    * Sends an operator's request to a replica, which answers with reports. A cluster with fixed members leaves this out.
    */
   ask?(replica: ReplicaId, change: ConfChangeRequest, group: GroupId): void;
-  /** Asks a replica for a snapshot or a leadership transfer, if the cluster supports that. */
+  /** Asks a replica for a snapshot, a leadership transfer or an empty command, if the cluster supports that. */
   maintain?(replica: ReplicaId, request: MaintenanceRequest): void;
   /** Asks a node of the manager to move a range, if the cluster can have partitions. */
   move?(node: number, order: MoveOrder): void;

@@ -141,7 +141,7 @@ class Coordinator implements ClusterListener {
       const window = await this.#applyLoad();
       await this.#drain();
       this.#clock.suspension.stop();
-      await this.#settle();
+      const neededCommand = await this.#settle();
       const interrupted = this.#isAborted();
       // The counts are copied now, because a late retry may still be executed before a replica ends.
       const [executedCommands, ...executedInMoreGroups] = this.#groups.map((group) => [...group.executedCommands]);
@@ -150,6 +150,7 @@ class Coordinator implements ClusterListener {
         ...this.#outcome(window, interrupted),
         executedCommands: executedCommands!,
         executedInMoreGroups,
+        neededCommand,
         roundTrips,
         chosenOptions: this.#groups[0]!.chosenOptions,
       };
@@ -236,12 +237,22 @@ class Coordinator implements ClusterListener {
     await waiter.until(() => this.#isDrained() || this.#isAborted(), mustDrain === true ? changeLimit : drainLimit);
   }
 
-  async #settle(): Promise<void> {
-    const waiter = this.#waiter;
+  /** Returns true if the replicas agreed only after one more command. */
+  async #settle(): Promise<boolean> {
     // From here on no request is retried. The last attempt at an open one may still be answered or rejected.
     for (const operator of this.#operators) operator.stop();
     this.#cluster.enter(phase.settle);
-    if (this.#isAborted()) await waiter.until(this.#isDrained, interruptedDrainLimit);
+    if (this.#isAborted()) await this.#waiter.until(this.#isDrained, interruptedDrainLimit);
+    if ((await this.#catchUp()) || this.#settings.mayNeedCommand !== true || !this.#isDrained()) return false;
+    for (const group of this.#groups) group.beforeCommand();
+    for (const [group, { nodes }] of this.#layout.groups.entries())
+      for (const node of nodes) if (!this.#down.has(node)) this.#cluster.maintain!(node, { type: "empty", group });
+    return (await this.#catchUp()) && !this.#isAborted();
+  }
+
+  /** Returns false if the replicas still differ after all the time that they get. */
+  async #catchUp(): Promise<boolean> {
+    const waiter = this.#waiter;
     const isOver = (): boolean => {
       if (!this.#groups.every(({ isSettled }) => isSettled)) return this.#isAborted();
       // A report of new members, or of another state, may follow in the same read.
@@ -254,6 +265,7 @@ class Coordinator implements ClusterListener {
       before = this.#stateReports;
       await waiter.until(isOver, progressLimit);
     }
+    return isOver();
   }
 
   async #stop(): Promise<void> {

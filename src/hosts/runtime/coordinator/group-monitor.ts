@@ -163,6 +163,11 @@ export class GroupMonitor {
     return this.#haveAllReported && this.#checks.isSettled(this.#state);
   }
 
+  /** See `GroupChecks.beforeCommand`. */
+  beforeCommand(): void {
+    this.#checks.beforeCommand(this.#state);
+  }
+
   /** Makes the present members the final ones, and keeps the state in which they agree. */
   agreed(): void {
     this.members.freeze();

@@ -100,6 +100,8 @@ export interface RunOutcome extends Evidence {
    * what it had missed while it was down.
    */
   readonly lagging: boolean;
+  /** This is true if the replicas agreed only after one more command; see `SimulationHooks.neededCommand`. */
+  readonly neededCommand?: boolean;
   /** This is null if the run had no scenario. */
   readonly faults:
     | (LiveFaultsOutcome &

@@ -198,7 +198,8 @@ export class LiveNode implements NodeRole, ReplicaOwner {
   maintain(request: MaintenanceRequest): void {
     const replica = this.#addressed(request.group);
     if (request.type === "snapshot") this.#snapshots?.request(replica);
-    else replica.engine.transfer(request.to, this.runtime.now);
+    else if (request.type === "transfer") replica.engine.transfer(request.to, this.runtime.now);
+    else replica.engine.proposeEmpty(this.runtime.now);
   }
 
   onStatusRequest(): void {

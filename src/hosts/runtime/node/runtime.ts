@@ -63,7 +63,7 @@ export interface NodeRole {
    * next four.
    */
   onMembersRequest?(change: ConfChangeRequest | null, group?: GroupId): void;
-  /** A scenario requests a leadership transfer or a snapshot. */
+  /** The coordinator requests a leadership transfer, a snapshot or an empty command. */
   maintain?(request: MaintenanceRequest & { readonly group?: GroupId }): void;
   move?(order: MoveOrder): void;
   /** The coordinator asks for a `state` report. */

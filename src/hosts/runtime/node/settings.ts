@@ -74,6 +74,8 @@ export interface ReplicaSettings extends Pick<
 }
 
 export interface RunSettings extends ReplicaSettings, LoadSettings, Omit<GroupProgram, "options"> {
+  /** If this is true, replicas that still differ at the end get one more command. */
+  readonly mayNeedCommand?: boolean;
   /**
    * The URL of the workload's module. For a cluster on several machines it is a name, path or package that each
    * resolves.

@@ -277,7 +277,7 @@ export class ProcessRuntime implements NodeRuntime, EndpointListener {
     else if (message.type === "handover") this.withRole((role) => role.onHandover?.(message.lastWrites));
     else if (message.type === "move") this.#role?.move?.(message.order);
     else if (message.type === "status") this.#role?.onStatusRequest?.();
-    else if (message.type === "transfer" || message.type === "snapshot")
+    else if (message.type === "transfer" || message.type === "snapshot" || message.type === "empty")
       this.withRole((role) => role.maintain?.(message));
     else this.#onControl(message);
   }

@@ -151,6 +151,7 @@ export class ThreadRuntime implements NodeRuntime {
         return;
       case "transfer":
       case "snapshot":
+      case "empty":
         if (this.#paused) return void this.#waiting.push(message);
         this.now = this.#clock.now;
         return this.#role.maintain?.(message);
