@@ -15,6 +15,11 @@ export class Leaders {
     return this.#leaders.size;
   }
 
+  /** The leader of the highest ballot, if any was reported. */
+  get latest(): ReplicaId | undefined {
+    return this.#leaders.get(this.#leaders.keys().reduce((a, b) => Math.max(a, b), -Infinity))?.replica;
+  }
+
   /** Records that this incarnation of `replica` leads `ballot`. */
   led(replica: ReplicaId, incarnation: number, ballot: number): void {
     const first = this.#leaders.get(ballot);

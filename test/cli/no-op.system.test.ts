@@ -44,6 +44,21 @@ sampled(
   expect(await runOn(transport, true)).toEqual({ code: 0, converged: true, isWarned: true });
 });
 
+test("a replica that is repaired only when it proposes something fails", async () => {
+  const synod = readFileSync(new URL("../../docs/examples/synod.ts", import.meta.url), "utf8");
+  const folder = folderWith({
+    "idle.ts": synod.replace("onTimer: propose,", "onTimer() { if (queue.length > 0) propose(); },"),
+    "gap.yaml": "{ name: gap, steps: [{ at: 200ms, isolate: 2 }, { at: 700ms, heal: all }] }",
+  });
+  const flags =
+    "--transport sim --topology even-20ms --replicas 3 --warmup 0s --duration 3s --clients 1 --set ask=leader";
+  const { stdout } = await runCommand(
+    `run -p ./idle.ts ${flags} --scenario gap.yaml --no-report --json`.split(" "),
+    folder,
+  );
+  expect(JSON.parse(stdout).runs[0].checks.converged).toBe(false);
+});
+
 sampled(test, ["sim", "inproc"])("a replica that never catches up fails with %s", async (transport) => {
   expect(await runOn(transport, false)).toMatchObject({ code: 1, isWarned: false });
 });

@@ -148,9 +148,16 @@ export class GroupChecks {
     return counts.size <= 1 && this.divergences(group).length === 0 && this.missingRequests(group).length === 0;
   }
 
-  /** The host calls this before it gives an unsettled group one more command. A replica that then lacks only that has not caught up. */
-  beforeCommand(group: GroupState): void {
+  /**
+   * The host calls this before it gives an unsettled group one more command. A replica that then lacks only that has not caught up.
+   * Returns the replica to ask. A follower that lags is not asked, because its own proposal might repair it when no other request would.
+   */
+  beforeCommand(group: GroupState): ReplicaId | undefined {
     this.#beforeCommand = [...this.divergences(group), ...this.missingRequests(group)];
+    const { latest } = this.leaders;
+    if (latest !== undefined && group.states.has(latest)) return latest;
+    const { executions } = this.ledgers;
+    return [...group.states.keys()].sort((a, b) => executions[b]! - executions[a]!)[0];
   }
 
   verdict(ending: Ending): Evidence {
@@ -194,8 +201,8 @@ export class GroupChecks {
 
 /** A plug-in gets this warning in place of a violation, because nothing is lost. */
 export const withoutNoOp = [
-  "the replicas agreed only after one more request, as they do if a new leader commits the entries of earlier terms only with an entry of its own",
-  "let a new leader propose a no-op",
+  "the replicas agreed only after one more request",
+  "let a new leader propose a no-op, so that it commits the entries of earlier terms, and repair a replica that lags even if no request comes",
 ] as const;
 
 const groupChecks = [

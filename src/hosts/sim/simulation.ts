@@ -425,9 +425,11 @@ class Simulation implements World {
     let { end, states } = this.#settle(from);
     if (states === null && this.hooks.neededCommand && this.#isIdle) {
       this.#runUntil(end);
-      for (const [id, state] of this.#states().entries()) this.groups[id]!.checks.beforeCommand(state);
-      for (const { id, spec } of this.groups)
-        for (const node of spec.nodes) this.queue.push(end, this.nodes[node]!, eventFor(id, nodeEvent.empty));
+      for (const [id, state] of this.#states().entries()) {
+        const { checks, spec } = this.groups[id]!;
+        const asked = checks.beforeCommand(state);
+        if (asked !== undefined) this.queue.push(end, this.nodes[spec.nodes[asked]!]!, eventFor(id, nodeEvent.empty));
+      }
       ({ end, states } = this.#settle(end));
       if (states !== null) this.hooks.neededCommand();
     }

@@ -244,9 +244,10 @@ class Coordinator implements ClusterListener {
     this.#cluster.enter(phase.settle);
     if (this.#isAborted()) await this.#waiter.until(this.#isDrained, interruptedDrainLimit);
     if ((await this.#catchUp()) || this.#settings.mayNeedCommand !== true || !this.#isDrained()) return false;
-    for (const group of this.#groups) group.beforeCommand();
-    for (const [group, { nodes }] of this.#layout.groups.entries())
-      for (const node of nodes) if (!this.#down.has(node)) this.#cluster.maintain!(node, { type: "empty", group });
+    for (const [group, { nodes }] of this.#layout.groups.entries()) {
+      const asked = this.#groups[group]!.beforeCommand();
+      if (asked !== undefined) this.#cluster.maintain!(nodes[asked]!, { type: "empty", group });
+    }
     return (await this.#catchUp()) && !this.#isAborted();
   }
 

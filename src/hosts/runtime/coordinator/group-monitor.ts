@@ -164,8 +164,8 @@ export class GroupMonitor {
   }
 
   /** See `GroupChecks.beforeCommand`. */
-  beforeCommand(): void {
-    this.#checks.beforeCommand(this.#state);
+  beforeCommand(): ReplicaId | undefined {
+    return this.#checks.beforeCommand(this.#state);
   }
 
   /** Makes the present members the final ones, and keeps the state in which they agree. */
