@@ -114,8 +114,11 @@ test.each(seedGroups(100, 200))(
       );
       try {
         const named = texts.slice(0, maxStretches).map((text) => pointsIn(text, table.length));
-        // No point is skipped, and the answer says so if it stops before the last one.
-        expect(named.flat()).toEqual([...named.flat().keys()]);
+        // Only a point with missing runs is skipped, and the answer says so if it leaves any point out.
+        const decided = [...columns.keys()].filter((at) => columns[at].every(({ value }) => value !== null));
+        const namedAndDecided = named.flat().filter((at) => decided.includes(at));
+        expect(namedAndDecided).toEqual(decided.slice(0, namedAndDecided.length));
+        if (namedAndDecided.length < decided.length) expect(namedAndDecided).toEqual(named.flat());
         expect(texts.slice(maxStretches)).toEqual(
           named.flat().length < table.length ? ["The table has the other points."] : [],
         );

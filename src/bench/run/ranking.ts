@@ -30,10 +30,11 @@ export interface Ranking {
 export function rankingOf({ runs, incomplete, sweep }: ResultFile, words: readonly string[] = []): Ranking {
   const isVaried = (...keys: string[]): boolean => sweep?.vary.some(({ key }) => keys.includes(key)) ?? false;
   const isPaired = canTakeTurns(runs);
-  const repeats = isPaired ? 3 : unpairedRepeats;
   const usualMs = parseDuration(runDefaults.duration)! / 1000;
   const isShortened = isPaired && runs.every(({ openLoop, durationMs }) => !openLoop && durationMs === usualMs);
   const share = isVaried("transport", "replica-cpu") ? null : shareOfCoreFor(runs);
+  // Slowed replicas are nearer to each other, and a winner among them needs a larger lead.
+  const repeats = isPaired && share === null ? 3 : unpairedRepeats;
   const added = {
     repeat: String(repeats),
     ...(isShortened && { duration: "1s" }),

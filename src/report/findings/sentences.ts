@@ -2,7 +2,7 @@
  * Puts standings into words, and decides nothing. Neighbouring points with the same winners form a stretch, and each stretch
  * gets one sentence. A comparison without a sweep is a stretch of one point.
  */
-import { leadOf } from "../../bench/result/lead.ts";
+import { leadOf, shownByOne } from "../../bench/result/lead.ts";
 import { isStall } from "../../bench/result/metric.ts";
 import { distinct } from "../../sdk/core/lists.ts";
 import { valuesNamed } from "../series/spoken.ts";
@@ -36,18 +36,27 @@ export const maxStretches = 4;
 export function aboutStretches(metric: Metric, axis: readonly Standing[]): Sentence[] {
   // Nothing is compared where only one series has the measure.
   const stretches = stretchesOf(axis).filter(([first]) => first!.doubt !== null || first!.all.length > 1);
-  const sentences = stretches.slice(0, maxStretches).map((stretch) => aboutStretch(metric, stretch, axis));
+  // Points that decide nothing must not take the place of a winner.
+  const named = stretches.toSorted(([a], [b]) => Number(isOpen(a!)) - Number(isOpen(b!))).slice(0, maxStretches);
+  const sentences = stretches.flatMap((stretch) =>
+    named.includes(stretch) ? aboutStretch(metric, stretch, axis) : [],
+  );
   if (stretches.length <= maxStretches) return sentences;
   return [...sentences, { text: "The table has the other points.", exact: "" }];
 }
 
 /** Returns one sentence on the points at which the p99 has none of the mean's winners. Both axes have the same points. */
 export function aboutTail(p99: Metric, tails: readonly Standing[], means: readonly Standing[]): Sentence[] {
-  const reversed = tails.filter(
-    (tail, at) =>
-      isWon(tail) && isWon(means[at]!) && !namesOf(tail.best).some((name) => namesOf(means[at]!.best).includes(name)),
-  );
-  const [first] = Map.groupBy(reversed, outcomeOf).values();
+  const reversed = tails.filter(({ all, behind, doubt }, at) => {
+    // A figure shows such a p99 too, so the answer says that it has too few requests.
+    const isBehind = (one: Contender): boolean =>
+      doubt?.reason === "fewRequests"
+        ? one.spread.median > (1 + shownByOne) * all[0]!.spread.median
+        : behind.includes(one);
+    const winners = all.filter(({ name }) => namesOf(means[at]!.best).includes(name));
+    return isWon(means[at]!) && winners.length > 0 && winners.every(isBehind);
+  });
+  const [first] = Map.groupBy(reversed.some(isWon) ? reversed.filter(isWon) : reversed, outcomeOf).values();
   return first === undefined ? [] : [aboutStretch(p99, first, tails, "however")];
 }
 
@@ -73,6 +82,8 @@ function doubtAt(standing: Standing): Doubt | null {
   return standing.doubt ?? (reason === undefined ? null : doubtFor(reason, runsAt([standing.point])));
 }
 
+const isOpen = (standing: Standing): boolean => !isWon(standing) && doubtAt(standing) !== null;
+
 /** Points with the same outcome can share a sentence. */
 function outcomeOf(standing: Standing): string {
   const reason = isWon(standing) ? undefined : doubtAt(standing)?.reason;
@@ -94,7 +105,7 @@ function stretchesOf(axis: readonly Standing[]): Standing[][] {
 
 function aboutStretch(metric: Metric, stretch: readonly Standing[], axis: readonly Standing[], link = ""): Sentence {
   const first = stretch[0]!;
-  const doubt = isWon(first) ? null : doubtAt(first);
+  const doubt = isOpen(first) ? doubtAt(first) : null;
   const parts = [
     withPanels([first.point], "for"),
     placeOf(pointsIn(stretch), pointsIn(axis)),
@@ -144,8 +155,10 @@ function valueIn({ measure }: Metric, stretch: readonly Standing[]): string {
 
 /** Gives the margins at both ends of the stretch in their order, and those between them that lie outside of that range. */
 function marginIn(stretch: readonly Standing[]): string {
+  // Winners that are not level may be far apart, so the margin is then that of the last of them.
+  const areLevel = stretch.every((standing) => doubtAt(standing) === null);
   const ratios = stretch.map(({ best, behind: [next] }) => {
-    const winner = best.find((one) => isAhead(one, next!)) ?? best[0]!;
+    const winner = (areLevel ? best : best.toReversed()).find((one) => isAhead(one, next!)) ?? best[0]!;
     return leadOf(winner, next!).ratio;
   });
   const direction = stretch[0]!.best[0]!.measure.better;
@@ -161,13 +174,16 @@ function marginIn(stretch: readonly Standing[]): string {
     margins.filter((margin) => margin > least - 2 * step && margin < most + 2 * step),
     step,
   );
-  const ends = distinct(margins[0]! > margins.at(-1)! ? [high, low] : [low, high]).join(" to ");
+  const shown = (margin: number): string => (direction === "less" && margin === 100 ? "almost 100" : String(margin));
+  const ends = distinct(margins[0]! > margins.at(-1)! ? [high, low] : [low, high])
+    .map(shown)
+    .join(" to ");
   const beyond = stretch.flatMap(({ point }, at) => {
     const [margin] = boundsOf([margins[at]!], step);
     const isExtreme = at === margins.indexOf(Math.max(...margins)) || at === margins.indexOf(Math.min(...margins));
-    return isExtreme && (margin < low || margin > high) ? `${margin} ${unit} ${atValues([point], [point])}` : [];
+    return isExtreme && (margin < low || margin > high) ? `${shown(margin)} ${unit} ${atValues([point], [point])}` : [];
   });
-  const bound = stretch.some(({ behind }) => behind[0]!.isLowerBound) ? "at least" : "";
+  const bound = !areLevel || stretch.some(({ behind }) => behind[0]!.isLowerBound) ? "at least" : "";
   return phrase(bound, ends, unit, comparison, rivalsIn(stretch)) + (beyond[0] ? `, but ${list(beyond)}` : "");
 }
 
