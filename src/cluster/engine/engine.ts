@@ -324,7 +324,8 @@ export class Engine implements Required<Effects<Tagged, Tagged, string>> {
   }
 
   commit(position: number, command: Command, attributes?: Attributes): void {
-    if (typeof position !== "number")
+    // A number in a string, such as the key of an object, works too.
+    if (typeof position !== "number" && !(typeof position === "string" && Number(position) >= 0))
       throw new TypeError(`commit(position, command): position${mustBe("a number, such as a slot", position)}`);
     if (attributes !== undefined && !Array.isArray(attributes.deps))
       throw new TypeError("commit: attributes are a seq and deps, or none");

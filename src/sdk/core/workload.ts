@@ -162,7 +162,7 @@ export const pooledValue = (client: number, sequence: number, length: number): U
   const clientDigits = digitsOf(client);
   const digits = clientDigits + 1 + digitsOf(sequence);
   const size = Math.max(length, digits);
-  if (!(size > 0 && client >= 0 && sequence >= 0)) throw badValue({ client, sequence, length });
+  if (Number.isNaN(size * client * sequence)) throw badValue({ client, sequence, length });
   const start = pool.allocate(size);
   const { bytes } = pool;
   writeDigits(bytes, start + clientDigits, client);
@@ -171,8 +171,8 @@ export const pooledValue = (client: number, sequence: number, length: number): U
 };
 
 const badValue = (given: Readonly<Record<string, number>>): TypeError => {
-  const [name, value] = Object.entries(given).find(([, each]) => !(each >= 0))!;
-  return new TypeError(`the ${name} of a value${mustBe("a number from 0 on", value)}`);
+  const [name, value] = Object.entries(given).find(([, each]) => Number.isNaN(Number(each)))!;
+  return new TypeError(`the ${name} of a value${mustBe("a number", value)}`);
 };
 
 const digitsOf = (number: number): number => {

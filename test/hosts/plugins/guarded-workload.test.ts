@@ -31,7 +31,7 @@ test.each([
   [() => readOf(["k"]), /its result must be { operation, shared }, but is of type "get"$/],
   [async () => of(readOf(["k"]))(), /but is a Promise$/],
   [() => of(writeOf("key", value))(), /writeOf: keys must be a list, .* \(guarded-workload.test.ts:\d+\)$/],
-  [() => of(writeOf(["k"], pooledValue(1, 2)))(), /the length of a value must be a number from 0 on, but is missing/],
+  [() => of(writeOf(["k"], pooledValue(1, 2)))(), /the length of a value must be a number, but is missing/],
   [() => of(writeOf(["k"], pooledValue({ client: 1 }, 2, 8)))(), /the client of a value must be a number/],
 ])("a mistake in next names the file, the field and what it must be: %#", (next, message) => {
   const refusal = refusalOf(() => drawing(next).next(3));
@@ -58,6 +58,12 @@ test.each([
     /operation\(0\) of prepare: operation.value must be/,
   ],
 ])("so does a mistake in create or prepare: %#", (work, message) => expect(refusalOf(work)).toMatch(message));
+
+test("a workload may have nothing to load, and may load as a client with a negative number", () => {
+  expect(workloadWith({ prepare() {} }).prepare({}).count).toBe(0);
+  expect(workloadWith({ prepare: () => ({ count: 0 }) }).prepare({}).count).toBe(0);
+  expect(pooledValue(-1, 2, 8)).not.toEqual(pooledValue(1, 2, 8));
+});
 
 test.each([
   readOf(["k", "l"]),
