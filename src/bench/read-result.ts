@@ -80,6 +80,7 @@ const site = z.looseObject({
   sampling,
   unanswered: count.exactOptional(),
   healthy: z.boolean().exactOptional(),
+  longestStallMs: count.exactOptional(),
   floorMs: count.nullable(),
 });
 const sent = z.array(z.looseObject({ replica: count, bytes: count, leads: z.boolean() }));

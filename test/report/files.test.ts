@@ -6,6 +6,7 @@ import { parse } from "csv-parse/sync";
 import { expect, it, onTestFinished } from "vitest";
 import { csvOf } from "../../src/bench/result/result-csv.ts";
 import { overallTables } from "../../src/report/page/page.ts";
+import { headingOf } from "../../src/report/page/sections.ts";
 import { compactTables } from "../../src/report/paper/compact-tables.ts";
 import { csvOfTable, markdownOf } from "../../src/report/tables/table.ts";
 import { pairingOf } from "../../src/bench/result/paired.ts";
@@ -217,4 +218,20 @@ it("every kind of figure is valid by Vega-Lite's schema", simulation, () => {
     "paired-p50 stalls latency-by-site latency-by-operation latency-cdf throughput partition-throughput partition-latency messages latency-commit-execute latency-open-loop throughput-over-time read-cost-by-read-by p50-by-read-by p50-by-clients paired-p50-by-clients latency-over-throughput-by-clients latency-commit-execute-by-clients winners-by-conflict";
   expect(kinds.split(" ").filter((kind) => !figures.some(({ name }) => name.split(",")[0] === kind))).toEqual([]);
   expect(figures.filter(({ spec }) => !isValidSpec(spec)).map(({ name }) => name)).toEqual([]);
+});
+
+it("the columns of a closed loop's view are empty where they may depend on requests without a reply", () => {
+  const p99With = (unknown) => rowsOf(csvOf([run(0, { ...dropping(0), unknown })], []))[0]["coordinated.p99"];
+  expect([Number(p99With(0)), p99With(5000)]).toEqual([response.p99, ""]);
+});
+
+it("a section that varies a setting is not named after one value of it", () => {
+  const swept = (key, values, id) => {
+    const runs = values.map((value) =>
+      run(id, { varied: { [key]: value }, ...(key === "read-by" && { readBy: value }) }),
+    );
+    return sourceOf({ ...resultOf(...runs), sweep: { vary: [{ key, values }] } }, [], `/results/${id}`);
+  };
+  const sections = sectionsOf(swept("read-by", ["log", "lease"], 0), swept("conflict", [0, 1], 1));
+  expect(sections.flatMap((section) => [headingOf(section), section.title]).join()).not.toContain("none");
 });

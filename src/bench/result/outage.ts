@@ -56,12 +56,19 @@ function spansOf({ faults }: Pick<RunResult, "faults">) {
   });
 }
 
-/** A result does not say when a request waited, so the wait must be as long as the longest fault. */
+/**
+ * A result does not say when a request waited, so the wait must be as long as the longest fault. One request may wait that long
+ * only because of its client's timeouts, so its site must also have been without any reply for half of that time.
+ */
 function partialOutage(run: RunResult): Outage | null {
   // Of several steps that end together, the last one completes the fault.
   const beginnings = new Map(spansOf(run).flatMap(({ atMs, endMs, isEnd }) => (isEnd ? [] : [[endMs, atMs]])));
   const faultMs = Math.max(...Array.from(beginnings, ([endMs, atMs]) => endMs - atMs));
-  const ms = longestWait.of(withAnswersOnly(run)) ?? 0;
+  const sites = run.sites.map((site) => ({
+    ...site,
+    healthy: site.healthy === true && 2 * (site.longestStallMs ?? Infinity) >= faultMs,
+  }));
+  const ms = longestWait.of(withAnswersOnly({ ...run, sites })) ?? 0;
   // A shorter fault may end before a sound failover does.
   const isLong = faultMs > Math.max(shortestMs, ...detectionTimesOf(run));
   return isLong && ms >= faultMs ? { ms, recovered: true, isPartial: true } : null;

@@ -60,12 +60,14 @@ export interface SiteResult {
   readonly unanswered?: number;
   /** With a scenario: it has clients, and faults have spared their nearest replica, or that of no site. */
   readonly healthy?: boolean;
+  /** With a scenario: the longest time without a reply to any of its clients. It is absent if they got none, and in older results. */
+  readonly longestStallMs?: number;
   /** Commit and execute latency are measured at the site's replica, and response latency at its clients. */
   readonly latencyMs: Latencies;
   readonly sampling?: Sampling;
   /**
-   * The round trip to the nearest majority, through the best replica if the site has none. No protocol that decides by
-   * majority answers sooner. It is null if distances are unknown or those of a running LAN, and for a spare replica without clients.
+   * The round trip to the nearest majority. No protocol that decides by majority answers sooner.
+   * It is null if distances are unknown or those of a running LAN, and for a spare replica without clients.
    */
   readonly floorMs: number | null;
 }

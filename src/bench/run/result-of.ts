@@ -12,6 +12,7 @@ import { extraWarmupOf, layoutOf, readByOfRun, type PlannedRun, type Plan } from
 import type { Environment, Latencies, OpenLoopResult, RunResult, SiteResult } from "../result/result.ts";
 import { accidentWarnings } from "../result/accidents.ts";
 import { faultsOf } from "../result/faults.ts";
+import { hasLeader } from "../result/leaders.ts";
 import { limitOf } from "../result/limit.ts";
 import { livenessOf } from "../result/liveness.ts";
 import { longestWait } from "../result/metric.ts";
@@ -58,8 +59,10 @@ export const resultOf = (planned: Plan, run: PlannedRun, outcome: Outcome, given
     thresholds: [],
     environment,
   };
+  // Only the run shows whether its protocol has a leader.
+  const { betterLeader: _, ...withoutLeader } = result;
   return {
-    ...result,
+    ...(hasLeader(result) ? result : withoutLeader),
     ...(faults && { longestWaitMs: longestWait.of(result) }),
     cpuMicrosPerOperation: cpuOf(result),
     ...diagnosisOf(plan, run, outcome, result, isUnsynced),
@@ -174,6 +177,7 @@ const clientsOf = (plan: Plan, outcome: Outcome, timeline: RunResult["timeline"]
       ...siteResult(plan, outcome, name, site),
       ...(recorder.unanswered.length > 0 && { unanswered: recorder.unanswered[site] ?? 0 }),
       ...(healthy && { healthy: healthy.includes(site) }),
+      ...(healthy && recorder.siteStalls.has(site) && { longestStallMs: recorder.siteStalls.get(site)! / 1000 }),
     })),
     ...partitionsOf(plan, outcome, { completed, timeline, latencyMs }, perSecond),
     paths: pathsOf(recorder),

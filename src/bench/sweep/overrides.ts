@@ -91,7 +91,9 @@ export const movedTo = (lists: readonly string[] | undefined, file: PlanFile): P
 export const lengthened = (point: PointFlags, { longer }: PlanFile): PointFlags => {
   const { flags, texts } = point;
   const found = longer.find(({ at }) => Object.entries(at).every(([key, values]) => hasValue(values, texts[key])));
-  return found && flags.transport === "sim" ? { ...point, flags: { ...flags, duration: found.duration } } : point;
+  return found && spelled(flags.transport ?? "", ["sim"])
+    ? { ...point, flags: { ...flags, duration: found.duration } }
+    : point;
 };
 
 const isKept = (setting: string, { set }: RunFlags): boolean =>

@@ -115,7 +115,7 @@ const shape = fields({
     .transform((time) => (parseDuration(time) ?? 0) / millisecond)
     .refine((ms) => ms > 0, aTime)
     .optional(),
-  titles: z.record(z.string(), text.trim().min(1, { error: "allowed: a text" }), mapping).optional(),
+  titles: z.record(z.string(), text.trim().pipe(nameField), mapping).optional(),
   run: runFields.default({}),
   vary,
   longer: z

@@ -88,6 +88,8 @@ export class Recorder {
   readonly timeline: number[] = [];
   /** For each of those windows, the longest time without a reply to any client that ended in it. */
   readonly stalls: Micros[] = [];
+  /** For each site that got a reply, the longest time without one. */
+  readonly siteStalls = new Map<number, Micros>();
   /** The windows of `timeline` in which a request was decided, executed or read; see `progressed`. */
   readonly progress = new Set<number>();
   /** A load generator sets this if it is one of several. */
@@ -118,7 +120,8 @@ export class Recorder {
   #opened: Micros = 0;
   #closed: Micros = -Infinity;
   #lastReply: Micros = 0;
-  /** The index in `timeline` of that reply, or -1 before the first. */
+  readonly #lastReplyAtSite: Micros[] = [];
+  /** The index in `timeline` of the last reply, or -1 before the first. */
   #window = -1;
   /** Progress before this time would add no window to `progress`. */
   #progressDue: Micros = Infinity;
@@ -142,6 +145,7 @@ export class Recorder {
 
   close(now: Micros): void {
     this.#answered(now, 0);
+    for (const site of this.siteStalls.keys()) this.#answeredAt(site, now);
     this.#countCopies(now);
     this.#open = false;
     this.#closed = now;
@@ -204,6 +208,7 @@ export class Recorder {
     this.counts.reads += reads;
     this.counts.shared += shared;
     this.#answered(now, requests);
+    if (now !== this.#lastReplyAtSite[site]) this.#answeredAt(site, now);
   }
 
   /** Records one of those again, for its kind. */
@@ -332,6 +337,9 @@ export class Recorder {
     for (const kind of recordedKinds)
       for (const site of other.recorded(kind)) this.histogram(kind, site).add(other.histogram(kind, site));
     addTimeline(this.timeline, other.timeline);
+    // A site is served as long as any of its generators gets replies.
+    for (const [site, stall] of other.siteStalls)
+      this.siteStalls.set(site, Math.min(stall, this.siteStalls.get(site) ?? Infinity));
     for (const window of other.progress) this.progress.add(window);
     other.unanswered.forEach((requests, site) => this.missed(site, requests));
     other.partitionTimelines.forEach((timeline, at) => addTimeline((this.partitionTimelines[at] ??= []), timeline));
@@ -355,8 +363,9 @@ export class Recorder {
   #clear(): void {
     this.silences &&= noSilences();
     for (const name of Object.keys(this.counts)) this.counts[name as keyof Counts] = 0;
-    for (const each of [this.commandSizes, this.timeByCopies, this.progress]) each.clear();
-    for (const list of [this.timeline, this.stalls, this.unanswered, ...this.partitionTimelines]) list?.splice(0);
+    for (const each of [this.commandSizes, this.timeByCopies, this.progress, this.siteStalls]) each.clear();
+    for (const list of [this.timeline, this.stalls, this.unanswered, this.#lastReplyAtSite, ...this.partitionTimelines])
+      list?.splice(0);
     for (const latencies of Object.values(this.#latencies).flat()) latencies?.histogram.reset();
   }
 
@@ -369,6 +378,12 @@ export class Recorder {
 
   #addSize(requests: number, commands: number): void {
     this.commandSizes.set(requests, (this.commandSizes.get(requests) ?? 0) + commands);
+  }
+
+  #answeredAt(site: number, now: Micros): void {
+    const stall = now - (this.#lastReplyAtSite[site] ?? this.#opened);
+    this.#lastReplyAtSite[site] = now;
+    if (stall > (this.siteStalls.get(site) ?? -1)) this.siteStalls.set(site, stall);
   }
 
   #answered(now: Micros, requests: number): void {

@@ -11,7 +11,8 @@ export interface Recording {
   readonly partitionTimelines: readonly (readonly number[])[];
   readonly stalls: readonly number[];
   readonly silences?: Silences;
-  /** The nodes of earlier versions do not send these two. */
+  /** The nodes of earlier versions do not send these three. */
+  readonly siteStalls?: ReadonlyMap<number, number>;
   readonly unanswered?: readonly number[];
   readonly progress?: readonly number[];
   readonly commandSizes: ReadonlyMap<number, number>;
@@ -27,6 +28,7 @@ export const recordingOf = (recorder: Recorder): Recording => ({
   ...(recorder.silences && { silences: recorder.silences }),
   unanswered: recorder.unanswered,
   progress: [...recorder.progress],
+  siteStalls: recorder.siteStalls,
   commandSizes: recorder.commandSizes,
   timeByCopies: recorder.timeByCopies,
   histograms: recordedKinds.flatMap((kind) =>
@@ -46,6 +48,7 @@ export const recorderOf = ({
   silences,
   unanswered = [],
   progress = [],
+  siteStalls = new Map(),
   commandSizes,
   timeByCopies,
   histograms,
@@ -57,6 +60,7 @@ export const recorderOf = ({
   recorder.unanswered.push(...unanswered);
   recorder.stalls.push(...stalls);
   recorder.silences = silences;
+  for (const [site, stall] of siteStalls) recorder.siteStalls.set(site, stall);
   for (const window of progress) recorder.progress.add(window);
   for (const [requests, commands] of commandSizes) recorder.commandSizes.set(requests, commands);
   for (const [copies, time] of timeByCopies) recorder.timeByCopies.set(copies, time);

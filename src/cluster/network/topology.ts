@@ -56,16 +56,8 @@ export const nearestFirst = (topology: Topology, replicas: number, site: number)
   );
 };
 
-/**
- * Returns the earliest time at which a client at `site` could get a reply from any replica that has heard from a
- * majority. No protocol that decides by majority can answer sooner.
- */
+/** Returns the round trip from `site` to its nearest majority. No protocol that decides by majority can answer sooner. */
 export const nearestMajority = (topology: Topology, replicas: number, site: number): Micros =>
-  Math.min(
-    ...numbers(replicas).map((replica) => {
-      const last = nearestFirst(topology, replicas, replica)[majorityOf(replicas) - 1]!;
-      return roundTrip(topology, site, replica) + roundTrip(topology, replica, last);
-    }),
-  );
+  roundTrip(topology, site, nearestFirst(topology, replicas, site)[majorityOf(replicas) - 1]!);
 
 const numbers = (count: number): number[] => Array.from({ length: count }, (_, number) => number);

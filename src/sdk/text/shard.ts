@@ -55,7 +55,7 @@ export const missingShards = (folders: readonly ShardFolder[]): string | null =>
   for (const { path, shard, campaign } of folders) {
     if (campaign !== first.campaign || shard.of !== first.shard.of)
       throw new UsageError(
-        `${path}: is a shard of another campaign than ${first.path}; merge only shards whose commands differ in nothing but the K of --shard K/N`,
+        `${path}: is a shard of another campaign than ${first.path}; merge only shards whose commands differ in nothing but the K of --shard K/N, and whose plan has not changed in between`,
       );
     const same = paths.get(shard.part);
     if (same !== undefined)

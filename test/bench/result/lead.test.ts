@@ -62,3 +62,19 @@ test.each([
   const { kind, reason } = leadOf(a, b);
   expect(reason ?? kind).toBe(verdict);
 });
+
+test.each([
+  [1, "level"],
+  [1.5, "undecided"],
+])(
+  "equal percentiles of few requests make a tie only if the means agree too; with %d times the mean: %s",
+  (factor, kind) => {
+    const { latencyMs } = run(0);
+    const [a, b] = [1, factor].map((times) => {
+      const response = { ...latencyMs.response, mean: times * latencyMs.response.mean };
+      const sampling = { p99: [response.p99 / 2, 2 * response.p99] };
+      return sampleOf(metricNamed("response.p99"), [run(0, { latencyMs: { ...latencyMs, response }, sampling })]);
+    });
+    expect(leadOf(a, b).kind).toBe(kind);
+  },
+);

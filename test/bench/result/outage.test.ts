@@ -122,3 +122,15 @@ test.each([
   const result = await simulatedResult(await planOf(flagsOf(flags), "."));
   expect(outageIn(result)).toEqual(expected && { ...expected, ms: result.longestWaitMs });
 });
+
+test.each([
+  [650, null],
+  [3990, { ms: 4010, recovered: true, isPartial: true }],
+  [undefined, { ms: 4010, recovered: true, isPartial: true }],
+])("whether a site with one long wait has stopped, if its longest stall is %s ms", (longestStallMs, expected) => {
+  const sites = run(0).sites.map((site) => {
+    const latencyMs = { ...site.latencyMs, response: { ...site.latencyMs.response, max: 4010 } };
+    return { ...site, healthy: true, longestStallMs, latencyMs };
+  });
+  expect(outageOf(usual, [1000, 1600], { sites })).toEqual(expected);
+});

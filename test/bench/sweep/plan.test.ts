@@ -286,6 +286,14 @@ longer: [{ at: { clients: 1 }, duration: 9s }]
     expect((await planned([], {}, file(plan))).points.map((point) => point.plan.duration / 1e6)).toEqual([2, 9]);
   });
 
+  it("lengthens a simulation whose transport is spelled in another way", async () => {
+    const { points } = await planned([], {}, file(text.replace("transport: sim", "transport: Sim")));
+    expect(points.map(({ plan }) => plan.duration / 1e6)).toEqual([9, 2]);
+  });
+
+  it("refuses a title that is longer than a name may be", () =>
+    expectUsageError(planned([], {}, file(text.replace("PreVote }", `${"x".repeat(400)} }`))), "titles"));
+
   it("drops a title that is false at one point", async () => {
     expect((await planned(["quick.preVote=true,false"], {}, file(text))).asked.titles).toBeUndefined();
   });
@@ -308,6 +316,7 @@ it.each([
   ],
   ["eu-west-1,us-east-1,ap-south-1,sa-east-1,us-west-2", { leader: "eu-west-1" }, undefined],
   ["us-east-1,eu-west-1,ap-south-1,sa-east-1,us-west-2", {}, undefined],
+  ["eu-west-1,us-east-1,ap-south-1,sa-east-1,us-west-2", { protocol: ["epaxos"] }, undefined],
   ["eu-west-1,us-east-1,ap-south-1,sa-east-1,us-west-2", { scenario: "down@us-east-1" }, undefined],
   ["eu-west-1,us-east-1,ap-south-1,sa-east-1,us-west-2", { set: ["phase2Quorum=5"] }, undefined],
 ])("a run at %s with %j knows the better leader %j", simulation, async (sites, flags, better) => {

@@ -198,3 +198,18 @@ test("a warm-up that was recorded leaves no trace", () => {
   }
   expect(recordingOf(warmed)).toEqual(recordingOf(fresh));
 });
+
+test("adding recorders keeps the progress of both, and the shorter stall of a site that both serve", () => {
+  const [sum, other] = [150_000, 250_000].map((at) => {
+    const recorder = new Recorder();
+    recorder.open(0);
+    recorder.progressed(at);
+    recorder.completed(0, 1, false, at);
+    if (at > 200_000) recorder.completed(1, 1, false, at);
+    recorder.close(300_000);
+    return recorder;
+  });
+  sum.add(other);
+  expect([...sum.progress]).toEqual([1, 2]);
+  expect(Object.fromEntries(sum.siteStalls)).toEqual({ 0: 150_000, 1: 250_000 });
+});

@@ -68,7 +68,7 @@ describe("a topology", () => {
     ];
     const topology = { name: "far", sites: ["A", "B", "C", "D"], clients: [3], rttMs };
     expect(nearestFirst(topology, 3, 3)).toEqual([0, 1, 2]);
-    expect([1, 3].map((site) => nearestMajority(topology, 3, site))).toEqual([1000, 21_000]);
+    expect([1, 3].map((site) => nearestMajority(topology, 3, site))).toEqual([1000, 20_000]);
     expect(clientSites(topology, 3)).toEqual([3]);
     expect(clientSites(evenTopology(5, 1), 3)).toEqual([0, 1, 2]);
   });
