@@ -1,7 +1,7 @@
 /**
  * Runs a release and stores what programs may rely on: its exports, JSON keys and CSV columns.
  *
- *   npx node test/released/record/interface.ts CHECKOUT FOLDER
+ *   node test/released/record/interface.ts CHECKOUT FOLDER
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";

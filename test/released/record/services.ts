@@ -1,7 +1,7 @@
 /**
  * Lets a release write the data of a service for each protocol, and stores them with what that release restores.
  *
- *   npx node test/released/record/services.ts CHECKOUT FOLDER
+ *   node test/released/record/services.ts CHECKOUT FOLDER
  */
 import { globSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";

@@ -1,7 +1,7 @@
 /**
  * Lets a checkout write the stores of `store-scripts.ts`, and keeps their journals with what the clients were told.
  *
- *   npx node test/released/record/stores.ts CHECKOUT FOLDER NAME...
+ *   node test/released/record/stores.ts CHECKOUT FOLDER NAME...
  */
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";

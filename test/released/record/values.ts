@@ -1,7 +1,7 @@
 /**
  * Runs a release on the results in its folder, and stores the values that it derives, and the metrics of its service.
  *
- *   npx node test/released/record/values.ts CHECKOUT
+ *   node test/released/record/values.ts CHECKOUT
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
