@@ -41,7 +41,7 @@ const rows: readonly Row[] = [
   { name: "node itself", command: `"${process.execPath}" -e 0` },
   { name: "paxbench --help", command: `"${process.execPath}" "${launcher}" --help` },
   { name: "paxbench --help, by the Node on the path", command: `node "${launcher}" --help` },
-  { name: "npx itself", command: "npx node -e 0" },
+  { name: "npx itself", command: "npx -c true" },
   { name: "npx paxbench --help", command: "npx paxbench --help" },
   { name: "first answer of a run, inproc", command: run("inproc"), answered: true },
   { name: "first answer of a run, tcp", command: run("tcp"), answered: true },

@@ -1,7 +1,7 @@
 /**
  * Runs every link pattern, in a healthy cluster and after another pattern. The default is all built-in protocols.
  *
- *   npx node test/campaigns/link-patterns.ts [PROTOCOL...]
+ *   node test/campaigns/link-patterns.ts [PROTOCOL...]
  */
 import { failingPatterns, subjects } from "../scenarios/link-patterns.ts";
 

@@ -3,7 +3,7 @@
  * log in each promise, and with parts from several followers at once. Five replicas in virtual time; the old leader is
  * gone, the new one has nothing, the others have all. Values are not copied, so that a gigabyte takes no memory.
  *
- *     npx node test/campaigns/log-sync.ts [--mb 1,10,100,1000] [--mbps 1000] [--rtt 20] [--value 65536] [--decided]
+ *     node test/campaigns/log-sync.ts [--mb 1,10,100,1000] [--mbps 1000] [--rtt 20] [--value 65536] [--decided]
  *         [--timeout 600000]
  *
  * `--decided`: the others know that it is decided. `--timeout`: `electionTimeout`, ms.

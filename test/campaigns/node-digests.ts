@@ -2,7 +2,7 @@
  * Holds the Node binaries that the lock file names against the Node project's, and writes bin/node/digests.json if they
  * are the same. To be run whenever the lock file names others; test/bundled-node.test.ts fails until then.
  *
- *     npx node test/campaigns/node-digests.ts [https://nodejs.org/dist]
+ *     node test/campaigns/node-digests.ts [https://nodejs.org/dist]
  */
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";

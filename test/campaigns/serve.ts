@@ -1,7 +1,7 @@
 /**
  * A service under faults, with many clients and subscribers and a cap on the heap of each of its processes:
  *
- *     npx node test/campaigns/serve.ts [-p NAME,…] [--clients 100] [--subscribers 1000] [--each 1000] [--heap 256]
+ *     node test/campaigns/serve.ts [-p NAME,…] [--clients 100] [--subscribers 1000] [--each 1000] [--heap 256]
  *
  * Exit code 1: a checker has found a violation.
  */

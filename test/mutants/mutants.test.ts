@@ -79,7 +79,7 @@ const expectCaught = async (mutant: Mutant, checks: readonly string[]): Promise<
   const { seed, findings } = await hunt(mutant);
   expect(findings).toContainEqual(expect.objectContaining({ kind: expect.toBeOneOf([...checks]) }));
   if (seed !== mutantSeeds.get(mutant.id))
-    console.warn(`${mutant.id} needed a search. To save that time, run: npx node test/mutants/record.ts`);
+    console.warn(`${mutant.id} needed a search. To save that time, run: node test/mutants/record.ts`);
 };
 
 test("each check that catches mutants has one that runs every time", () => {

@@ -1,7 +1,7 @@
 /**
  * Runs the commands of the README and the manual, and rewrites the tables and images that come from them:
  *
- *     npx node test/studies/refresh.ts [PAGE …] [--keep] [--live]
+ *     node test/studies/refresh.ts [PAGE …] [--keep] [--live]
  *
  * A comment in a page marks each of these, and refers to the last block of commands above it:
  *
