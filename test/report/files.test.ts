@@ -220,18 +220,20 @@ it("every kind of figure is valid by Vega-Lite's schema", simulation, () => {
   expect(figures.filter(({ spec }) => !isValidSpec(spec)).map(({ name }) => name)).toEqual([]);
 });
 
+const p99With = (unknown) => rowsOf(csvOf([run(0, { ...dropping(0), unknown })], []))[0]["coordinated.p99"];
+
 it("the columns of a closed loop's view are empty where they may depend on requests without a reply", () => {
-  const p99With = (unknown) => rowsOf(csvOf([run(0, { ...dropping(0), unknown })], []))[0]["coordinated.p99"];
   expect([Number(p99With(0)), p99With(5000)]).toEqual([response.p99, ""]);
 });
 
+const swept = (key, values, id) => {
+  const runs = values.map((value) =>
+    run(id, { varied: { [key]: value }, ...(key === "read-by" && { readBy: value }) }),
+  );
+  return sourceOf({ ...resultOf(...runs), sweep: { vary: [{ key, values }] } }, [], `/results/${id}`);
+};
+
 it("a section that varies a setting is not named after one value of it", () => {
-  const swept = (key, values, id) => {
-    const runs = values.map((value) =>
-      run(id, { varied: { [key]: value }, ...(key === "read-by" && { readBy: value }) }),
-    );
-    return sourceOf({ ...resultOf(...runs), sweep: { vary: [{ key, values }] } }, [], `/results/${id}`);
-  };
   const sections = sectionsOf(swept("read-by", ["log", "lease"], 0), swept("conflict", [0, 1], 1));
   expect(sections.flatMap((section) => [headingOf(section), section.title]).join()).not.toContain("none");
 });

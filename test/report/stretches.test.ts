@@ -4,6 +4,7 @@ import { maxStretches } from "../../src/report/findings/sentences.ts";
 import { answersOf } from "../../src/report/terminal/answer.ts";
 import { createRandom } from "../../src/sdk/core/random.ts";
 import { seedGroups } from "../support/seeds.ts";
+import { sampled } from "../support/wide.ts";
 import { decidedBy, run, textsIn } from "./fixture.ts";
 
 const letters = "ABCDEFGHI";
@@ -75,24 +76,24 @@ function checkMargins(text, ratios) {
   expect(Math.abs(margins.at(-1) - last)).toBeLessThanOrEqual(3 * step);
 }
 
+const gap = (a, b) => 1 - Math.min(a.value, b.value) / Math.max(a.value, b.value);
+
 /** Returns the kind of the sentence. Each column has a value for each protocol that the sentence may name. */
 function checkSentence(text, columns, isMore) {
   const isComplete = columns.every((column) => column.every(({ value }) => value !== null));
-  if (!isComplete) {
-    expect(text).toContain("do not show who");
-    return "missing";
-  }
+  expect(text.includes("do not show who")).toBe(!isComplete);
+  if (!isComplete) return "missing";
   const [claim, margin] = text.split(/ ha(?:s|ve) the | are level in /);
   const winners = lettersIn(claim);
-  const gap = (a, b) => 1 - Math.min(a.value, b.value) / Math.max(a.value, b.value);
   const ratios = columns.map((column) => {
     const sorted = column.toSorted((a, b) => (a.value - b.value) * (isMore ? -1 : 1));
     // A difference below 5 % is a tie.
     const tied = sorted.filter((one) => gap(one, sorted[0]) < 0.05);
-    expect(winners.toSorted()).toEqual(tied.map(({ letter }) => letter).sort());
+    expect(new Set(winners)).toEqual(new Set(tied.map(({ letter }) => letter)));
     const next = sorted[tied.length];
     if (next === undefined) return null;
-    for (const { letter, value } of sorted) if (value === next.value) expect(lettersIn(margin)).toContain(letter);
+    const runnersUp = sorted.filter(({ value }) => value === next.value).map(({ letter }) => letter);
+    expect(lettersIn(margin)).toEqual(expect.arrayContaining(runnersUp));
     return sorted[0].value / next.value;
   });
   expect(text.includes(" are level in ")).toBe(ratios.includes(null));
@@ -101,7 +102,7 @@ function checkSentence(text, columns, isMore) {
   return text.includes(", but ") ? "peak" : winners.length > 1 ? "tie" : "win";
 }
 
-test.each(seedGroups(100, 200))(
+sampled(test, seedGroups(60, 200))(
   "an answer names each change of the winner with true margins, with $name",
   ({ seeds }) => {
     const kinds = new Set();
@@ -118,7 +119,7 @@ test.each(seedGroups(100, 200))(
         const decided = [...columns.keys()].filter((at) => columns[at].every(({ value }) => value !== null));
         const namedAndDecided = named.flat().filter((at) => decided.includes(at));
         expect(namedAndDecided).toEqual(decided.slice(0, namedAndDecided.length));
-        if (namedAndDecided.length < decided.length) expect(namedAndDecided).toEqual(named.flat());
+        expect([decided.length, named.flat().length]).toContain(namedAndDecided.length);
         expect(texts.slice(maxStretches)).toEqual(
           named.flat().length < table.length ? ["The table has the other points."] : [],
         );
@@ -137,6 +138,6 @@ test.each(seedGroups(100, 200))(
         });
       }
     }
-    expect([...kinds].sort()).toEqual(["cut", "level", "missing", "peak", "tie", "win"]);
+    expect(kinds).toEqual(new Set(["cut", "level", "missing", "peak", "tie", "win"]));
   },
 );

@@ -120,7 +120,7 @@ export const kindsOf = ({ protocol }: Subject, limits: CaseLimits): Kind[] => {
 export const walkSeed = (subject: Subject, seed: number, limits: CaseLimits, onWalk = (): void => {}): CaseOutcome => {
   const outcomes: CaseOutcome[] = [];
   const kinds = kindsOf(subject, limits);
-  const { usual = [], last = [] } = Object.groupBy([...kinds.keys()].reverse(), (nth) =>
+  const { usual = [], last = [] } = Object.groupBy([...kinds.keys()].toReversed(), (nth) =>
     kinds[nth]!.runsLast ? "last" : "usual",
   );
   for (const nth of [...usual, ...last]) {

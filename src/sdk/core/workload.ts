@@ -170,7 +170,7 @@ export const pooledValue = (client: number, sequence: number, length: number): U
   return pool.part(start, size);
 };
 
-const badValue = (given: Readonly<Record<string, number>>): TypeError => {
+const badValue = (given: Readonly<Record<string, unknown>>): TypeError => {
   const [name, value] = Object.entries(given).find(([, each]) => Number.isNaN(Number(each)))!;
   return new TypeError(`the ${name} of a value${mustBe("a number", value)}`);
 };

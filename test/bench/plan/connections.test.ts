@@ -57,12 +57,12 @@ test.each([
 
 const kernel = (file) => (file.endsWith("limits") ? "Max open files   1000   1000   files\n" : "1001\t1500\n");
 
-describe("on a machine with 1,000 open files and 500 ports", () => {
-  const check = async (clients, given) => {
-    const plan = await planned({ ...given, replicas: "5", clients: "2" });
-    refuseConnections({ ...plan, clientsPerSite: clients }, kernel);
-  };
+const check = async (clients, given) => {
+  const plan = await planned({ ...given, replicas: "5", clients: "2" });
+  refuseConnections({ ...plan, clientsPerSite: clients }, kernel);
+};
 
+describe("on a machine with 1,000 open files and 500 ports", () => {
   test.each([
     ["open files", 186, {}],
     ["open files", 371, { set: [own, "generators=2"] }],
