@@ -59,7 +59,7 @@ describe("paxbench compare", () => {
       export default { ...raft, name: "hangs", create };`,
     );
     const flags = "--transport sim --topology even-20ms --clients 1 --warmup 0s --duration 2s --no-report";
-    const stopped = expect.stringContaining("the replies stopped for good");
+    const stopped = expect.stringContaining("The replies stopped for good");
     expect(await paxbench(`run -p ./hangs.mjs ${flags} --out hung`)).toMatchObject({ code: 3, stdout: stopped });
     expect(await paxbench("compare hung hung")).toMatchObject({ stdout: stopped });
   });
@@ -81,7 +81,7 @@ describe("paxbench compare", () => {
     const { stdout } = await paxbench("compare once tuned");
     expect(stdout).toMatch(/^options differ: think is (0|not set) in A, 200 in B$/m);
     expect(stdout).toMatch(/^simulated: /m);
-    expect(stdout).toMatch(/^! .*not saturated: B$/m);
+    expect(stdout).toMatch(/^! .*not saturated: B\.$/m);
   });
 
   it("compares two protocols of one result, and shows a failed check", async () => {

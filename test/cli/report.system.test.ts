@@ -73,7 +73,7 @@ it("-p and --label write a report of their own, and leave the result's report al
   const report = JSON.parse(stdout);
   expect([code, report.folder]).toEqual([0, expect.stringMatching(/^results\/report\//)]);
   expect(read("three/report.html")).toBe("all three");
-  expect(report.findings[0].findings[0].items[0]).toContain(`${label} has the lowest mean latency`);
+  expect(report.findings[0].findings[0].items[0]).toContain(`${label} has the lower mean latency`);
   expect(read(`${report.folder}/plots/throughput.svg`)).toContain(`>Ω (f=2), "50 %" &amp; &lt;b&gt;<`);
   const naming = report.files.filter((file) => read(`${report.folder}/${file}`).includes("Protocol A"));
   expect(naming).toEqual(["report.html", "findings.md"]);

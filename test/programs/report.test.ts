@@ -40,7 +40,11 @@ test("the first screen has the conditions in a line, the answer and its whole fi
   }
   expect((await boxOf(".setup")).height).toBeLessThan(25);
   const said = await page.locator(".said > p").allInnerTexts();
-  expect(said).toEqual([expect.stringMatching(/100\s%.*Protocol C.*throughput/)]);
+  expect(said).toEqual(
+    [/^Up to 10\s%.*Protocol A.*throughput/, /100\s%.*Protocol C.*throughput/].map((text) =>
+      expect.stringMatching(text),
+    ),
+  );
 });
 
 test("only the answer's table is shown, until a link or printing opens the folds", async () => {

@@ -17,6 +17,9 @@ const namesIn = (shape: Shape = {}): string[] =>
 /** Whether a live run has warnings depends on the machine. The simulated runs have some every time. */
 const dependsOnLoad = (example: string, key: string): boolean => example === "live run" && key.includes(".warnings[]");
 
+/** 1.1.0 gave protocols without a leader a better one, and this example runs only those at a poor site. */
+const wasWrong = (example: string, key: string): boolean => example === "reproduce" && key.includes("betterLeader");
+
 it("the examples are those that were recorded", () => {
   expect(Object.keys(examples)).toEqual(Object.keys(releases.at(-1).recorded));
 });
@@ -33,7 +36,7 @@ const missingFrom = async (name: string, words: string): Promise<string[]> => {
     Object.entries(outputs).flatMap(([file, shape]) => {
       const present = new Set(namesIn(today[file]));
       return namesIn(shape === "as stdout" ? outputs.stdout : shape)
-        .filter((key) => !present.has(key) && !dependsOnLoad(name, key))
+        .filter((key) => !present.has(key) && !dependsOnLoad(name, key) && !wasWrong(name, key))
         .map((key) => `${release} ${file}: ${key}`);
     }),
   );

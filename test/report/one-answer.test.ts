@@ -79,7 +79,12 @@ sampled(test, [100, 400])(
         const winner = { ahead: "Protocol B", behind: "Protocol A" }[lead.kind];
         const reason = lead.reason && lead.reason !== "noise" ? doubtFor(lead.reason, runs).verdict : undefined;
         const { table, sentences } = partOf(name, runs);
-        const [{ standing, text }] = sentences;
+        const [
+          {
+            stretch: [standing],
+            text,
+          },
+        ] = sentences;
         const marked = table.cells.flatMap(([who, cell]) => (/^[*~]/.test(cell) ? who.split(", ") : []));
         const best = standing.best.map((one) => one.name);
         expect(best.length === 1 ? best[0] : undefined).toBe(winner);
@@ -158,7 +163,11 @@ test(
   async () => {
     const [runs, a, b] = await inFiveRegions({});
     const single = runs.filter(({ repeat }) => repeat === 0);
-    const [{ standing }] = answersOf(decidedBy("siteMean.p99", single))[0].parts[0].sentences;
+    const [
+      {
+        stretch: [standing],
+      },
+    ] = answersOf(decidedBy("siteMean.p99", single))[0].parts[0].sentences;
     expect(standing).toMatchObject({ best: [], doubt: { reason: "fewRequests" } });
     expect(verdictsIn(answersOf(decidedBy("siteMean.p99", runs))[0])).toMatchObject([{ best: "MultiPaxos" }]);
     expect(compared("siteMean.p99", a, b).verdict).toBe("worse");

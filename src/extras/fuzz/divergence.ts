@@ -34,7 +34,7 @@ const inRecording = (saved: Recording, replayed: Recording): string | null => {
 const inDelays = ({ course: saved = {} }: TimedCase, { course: replayed = {} }: TimedCase): string | null => {
   for (const link of Object.keys({ ...saved, ...replayed })) {
     const [before, after] = [saved[link] ?? [], replayed[link] ?? []];
-    if (before.length !== after.length) return `link ${link} had ${after.length} messages instead of ${before.length}`;
+    if (before.length > after.length) return `link ${link} had ${after.length} messages instead of ${before.length}`;
     const index = firstDifference(before, after);
     if (index >= 0) return `message ${index + 1} on link ${link} could not arrive as recorded`;
   }

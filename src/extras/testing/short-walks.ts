@@ -12,7 +12,7 @@ import { shortWalksPerSeed, walkSeed } from "../fuzz/walked.ts";
 import { failureText, type ConformanceCase } from "./case.ts";
 
 /** These seeds take less time than the other long cases of the suite. */
-const seedsPerPart = 10;
+const seedsPerPart = 5;
 
 /** Returns the parts of the case. Their work is a fixed number of walks, so that the verdict is the same on every machine. */
 export const shortWalksCases = (

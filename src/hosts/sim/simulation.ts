@@ -422,22 +422,24 @@ class Simulation implements World {
     const { generator } = this.load;
     generator.stop();
     this.#faults.end(from);
-    let { end, states } = this.#settle(from);
-    if (states === null && this.hooks.neededCommand && this.#isIdle) {
-      this.#runUntil(end);
-      for (const [id, state] of this.#states().entries()) {
-        const { checks, spec } = this.groups[id]!;
-        const asked = checks.beforeCommand(state);
-        if (asked !== undefined) this.queue.push(end, this.nodes[spec.nodes[asked]!]!, eventFor(id, nodeEvent.empty));
-      }
-      ({ end, states } = this.#settle(end));
-      if (states !== null) this.hooks.neededCommand();
-    }
+    const { end, states } = this.#settle(from);
     if (states !== null) return { settledAfter: end - from, states };
+    const isIdle = this.#isIdle;
     generator.giveUp();
     // The last attempts may still be answered or rejected.
-    this.#runUntil(end + this.settings.requestTimeout);
-    return { settledAfter: null, states: this.#states() };
+    const last = end + this.settings.requestTimeout;
+    this.#runUntil(last);
+    const { neededCommand } = this.hooks;
+    if (!isIdle || neededCommand === undefined) return { settledAfter: null, states: this.#states() };
+    for (const [id, state] of this.#states().entries()) {
+      const { checks, spec } = this.groups[id]!;
+      const asked = checks.beforeCommand(state);
+      if (asked !== undefined) this.queue.push(last, this.nodes[spec.nodes[asked]!]!, eventFor(id, nodeEvent.empty));
+    }
+    const again = this.#settle(last);
+    if (again.states === null) return { settledAfter: null, states: this.#states() };
+    neededCommand();
+    return { settledAfter: again.end - from, states: again.states };
   }
 
   /** Runs until the cluster has settled, and returns the states. They are null if it takes too long. */
