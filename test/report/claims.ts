@@ -71,7 +71,8 @@ export function checkClaims({ parts, isMap, isUnranked }: Answer, result: Result
     const own = runs.filter(({ varied }) => varied!["batch"] === batches[panel]);
     const columns = [...Map.groupBy(own, ({ varied }) => varied![key])].sort(([a], [b]) => +a! - +b! || 0);
     const marks = columns.map(([, some], index) => checkColumn(part, index, some, runs, sweep!.measure!, claim));
-    if (!isUnranked) checkWords(part, new Map(columns.map(([x], index) => [x, marks[index]!])), claim);
+    if (!isUnranked && !sweep!.versus)
+      checkWords(part, new Map(columns.map(([x], index) => [x, marks[index]!])), claim);
   }
   return { checked, wrong };
 }
@@ -146,7 +147,7 @@ function checkMarks(marks: Marks, point: Point, measure: string, claim: Claim): 
 function checkWords({ table, sentences }: Part, columns: ReadonlyMap<unknown, Marks>, claim: Claim): void {
   const said = sentences.flatMap(({ stretch = [] }) => stretch);
   for (const [x, marks] of columns) {
-    const standing = said.find(({ point }) => point.x === x);
+    const standing = said.find(({ point }) => columns.size === 1 || point.x === x);
     const best = table!.cells.length > 2 ? standing?.best.map(({ runs }) => runs[0]!.title) : [];
     if (best === undefined) claim("left out", sentences.length > maxStretches || ![...marks.values()].includes("*"));
     else

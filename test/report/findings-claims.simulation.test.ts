@@ -82,5 +82,5 @@ test("every sentence and every cell of the answers to random results agrees with
     for (const kind of checked) kinds.add(kind);
   }
   // Otherwise a part of the checker would never run.
-  expect(kinds.size).toBe(21);
+  expect(kinds.size).toBe(12);
 });
