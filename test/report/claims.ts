@@ -82,7 +82,6 @@ function checkStanding(standing: Standing, measure: string, claim: Claim): void 
   const best = standing.best.map(({ name }) => name);
   if (standing.doubt !== null)
     return claim("no winner", standing.doubt.reason === "missing" || (isUnrankable(point) && best.length === 0));
-  if (point.runs.size < 2) return claim("alone", best.length === 0);
   const [first, ...rest] = namesAt(point).sort((a, b) => cost(point, a, measure) - cost(point, b, measure));
   claim(
     "best",
