@@ -1,6 +1,7 @@
 /** An answer has all runs of its command, marks that mean one thing, and the assumptions that decide it. */
 import { describe, expect, test } from "vitest";
 import { compareResults } from "../../src/bench/result/comparison.ts";
+import { bestNote } from "../../src/report/findings/marks.ts";
 import { page } from "../../src/report/page/page.ts";
 import { inBrief } from "../../src/report/paper/caption.ts";
 import { answerOfRun, answerScreen, answersOf } from "../../src/report/terminal/answer.ts";
@@ -10,6 +11,7 @@ import { decidedBy, resultOf, run, sectionsOf, sourceOf, stretchesIn, verdictsIn
 import { localRun } from "./live-runs.ts";
 
 const partOf = (result) => answersOf(result)[0].parts.at(-1);
+const textsOf = (measure, runs) => partOf(decidedBy(measure, runs)).sentences.map(({ text }) => text);
 const overConflicts = (runs) => [0, 1].flatMap((conflict) => runs.map((one) => ({ ...one, varied: { conflict } })));
 const repeats = (id, ...values) =>
   values.map((throughputOpsPerSec, repeat) => run(id, { throughputOpsPerSec, repeat, seed: repeat }));
@@ -67,7 +69,7 @@ test("values without an order form one stretch, even if they are not neighbours"
   const runs = Object.entries({ near: 200, middle: 50, far: 400 }).flatMap(([leader, rival]) =>
     [100, rival].map((throughputOpsPerSec, id) => run(id, { throughputOpsPerSec, varied: { leader } })),
   );
-  expect(partOf(decidedBy("throughput", runs)).sentences.map(({ text }) => text)).toEqual([
+  expect(textsOf("throughput", runs)).toEqual([
     "With the leader in near and far, Protocol B has the higher throughput, 2 to 4 times as much as Protocol A.",
     "With the leader in middle, Protocol A has the higher throughput, 2 times as much as Protocol B.",
   ]);
@@ -82,7 +84,41 @@ test("one sentence says where the p99 has another winner than the mean", () => {
       return run(id, { siteCount: 1, latencyMs: own, sites: [{ ...sites[0], latencyMs: own }], varied });
     }),
   );
-  expect(partOf(decidedBy("response.mean", runs)).sentences.map(({ text }) => text)).toMatchSnapshot();
+  expect(textsOf("response.mean", runs)).toMatchSnapshot();
+});
+
+test("a point at which the winner has almost nothing does not hide the margins of its neighbours", () => {
+  const runs = [80, 50, 0.5].flatMap((rival, at) =>
+    [100, rival].map((mean, id) => {
+      const { latencyMs } = run(id, { siteCount: 1 });
+      const response = { ...latencyMs.response, mean, count: 1e9 };
+      return run(id, { siteCount: 1, latencyMs: { ...latencyMs, response }, varied: { conflict: at / 2 } });
+    }),
+  );
+  expect(textsOf("response.mean", runs).slice(0, 2)).toEqual([
+    "Up to 50 % conflicts, Protocol B has the lower mean latency, 20 to 50 % less than Protocol A.",
+    "At 100 % conflicts, Protocol B has the lower mean latency, far less than Protocol A.",
+  ]);
+});
+
+test("if the winner is one of two, the margin is that of the slower one", () => {
+  const runs = [repeats(0, 100, 101, 102), repeats(1, 50, 70, 140), repeats(2, 5, 5, 5)];
+  expect(textsOf("throughput", overConflicts(runs.flat()))).toEqual([
+    "At 0 and 100 % conflicts, Protocol A or Protocol B has the highest throughput, at least 14 times as much as Protocol C.",
+  ]);
+});
+
+test("a note on the marks of several tables stands once", () => {
+  const runs = [3, 5].flatMap((replicas) =>
+    [0, 1].flatMap((conflict) => [0, 1].map((id) => run(id, { varied: { conflict, replicas } }))),
+  );
+  const vary = [
+    { key: "conflict", values: [0, 1] },
+    { key: "replicas", values: [3, 5] },
+  ];
+  const result = { ...resultOf(...runs), sweep: { vary } };
+  expect(answersOf(result)[0].parts).toHaveLength(2);
+  expect(answerScreen(result).split(bestNote)).toHaveLength(2);
 });
 
 test("scenarios keep the order of their plan", () => {

@@ -119,10 +119,16 @@ export function answerTo(asked: Asked, given: Setting, key: string | null): Answ
       ...notesAt(notes, "assumption", "doubt", "remark"),
     ],
     headline: isSingle ? headlineOf(all[0]!) : [],
-    parts: capacity?.parts ?? partsOf(),
+    parts: (capacity?.parts ?? partsOf()).map(withoutLaterNotes),
     isMap: isMap && capacity === null,
     ...(capacity && { capacities: capacity.capacities }),
   };
+}
+
+/** A note that several tables share stands below the last of them. */
+function withoutLaterNotes({ table, ...part }: Part, index: number, all: readonly Part[]): Part {
+  const later = all.slice(index + 1).flatMap((one) => one.table?.notes ?? []);
+  return { ...part, table: table && { ...table, notes: table.notes.filter((note) => !later.includes(note)) } };
 }
 
 const standingsAt = ({ measure }: Metric, some: readonly Point[], all: readonly Point[]): Standing[] =>

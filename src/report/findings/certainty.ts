@@ -10,7 +10,6 @@ import type { Setting } from "../series/setting.ts";
 import { spreadName } from "../series/spread.ts";
 import { pointsOf } from "./points.ts";
 import { type Contender, contenders } from "./rank.ts";
-import { remedy } from "./reasons.ts";
 import { phrase, range } from "./words.ts";
 
 export function certainty(setting: Setting, key: string | null): string {
@@ -36,8 +35,7 @@ export function certainty(setting: Setting, key: string | null): string {
 }
 
 function singleRule({ runs }: Setting, all: readonly Contender[]): string {
-  if (all.some(({ isNoisy }) => isNoisy))
-    return `single live runs are ranked only where distances decide the result. To compare protocols, run with ${remedy(runs)}`;
+  if (all.some(({ isNoisy }) => isNoisy)) return "single live runs are ranked only where distances decide the result";
   if (runs.every(({ simulated }) => simulated))
     return `a difference below ${percent(notable)} of the larger value is a tie`;
   const { margin, latencyMs } = betweenRegions;

@@ -84,11 +84,17 @@ function doubtAt(standing: Standing): Doubt | null {
 
 const isOpen = (standing: Standing): boolean => !isWon(standing) && doubtAt(standing) !== null;
 
+/** A percentage says nothing if one side is zero or nearly so. */
+function isFar({ best: [winner], behind: [next] }: Standing): boolean {
+  const ratio = winner && next ? leadOf(winner, next).ratio : 1;
+  return ratio === Infinity || ratio < 0.01;
+}
+
 /** Points with the same outcome can share a sentence. */
 function outcomeOf(standing: Standing): string {
   const reason = isWon(standing) ? undefined : doubtAt(standing)?.reason;
   const winners = reason === undefined ? namesOf(standing.best).sort() : [];
-  return JSON.stringify([isWon(standing), reason, winners, namesOf(standing.flawed).sort()]);
+  return JSON.stringify([isWon(standing), isFar(standing), reason, winners, namesOf(standing.flawed).sort()]);
 }
 
 /** Values without an order, such as sites, have no neighbours. */
@@ -162,9 +168,7 @@ function marginIn(stretch: readonly Standing[]): string {
     return leadOf(winner, next!).ratio;
   });
   const direction = stretch[0]!.best[0]!.measure.better;
-  // A percentage says nothing if one side is zero or nearly so.
-  if (ratios.includes(Infinity) || ratios.every((ratio) => ratio < 0.01))
-    return `far ${direction} than ${rivalsIn(stretch)}`;
+  if (isFar(stretch[0]!)) return `far ${direction} than ${rivalsIn(stretch)}`;
   const isFactor = Math.min(...ratios) >= 2;
   const [step, unit, comparison] = isFactor ? [0.1, "times", "as much as"] : [1, "%", `${direction} than`];
   const margins = ratios.map((ratio) => (isFactor ? ratio : 100 * Math.abs(ratio - 1)));
@@ -174,14 +178,11 @@ function marginIn(stretch: readonly Standing[]): string {
     margins.filter((margin) => margin > least - 2 * step && margin < most + 2 * step),
     step,
   );
-  const shown = (margin: number): string => (direction === "less" && margin === 100 ? "almost 100" : String(margin));
-  const ends = distinct(margins[0]! > margins.at(-1)! ? [high, low] : [low, high])
-    .map(shown)
-    .join(" to ");
+  const ends = distinct(margins[0]! > margins.at(-1)! ? [high, low] : [low, high]).join(" to ");
   const beyond = stretch.flatMap(({ point }, at) => {
     const [margin] = boundsOf([margins[at]!], step);
     const isExtreme = at === margins.indexOf(Math.max(...margins)) || at === margins.indexOf(Math.min(...margins));
-    return isExtreme && (margin < low || margin > high) ? `${shown(margin)} ${unit} ${atValues([point], [point])}` : [];
+    return isExtreme && (margin < low || margin > high) ? `${margin} ${unit} ${atValues([point], [point])}` : [];
   });
   const bound = !areLevel || stretch.some(({ behind }) => behind[0]!.isLowerBound) ? "at least" : "";
   return phrase(bound, ends, unit, comparison, rivalsIn(stretch)) + (beyond[0] ? `, but ${list(beyond)}` : "");

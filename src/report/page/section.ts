@@ -43,15 +43,8 @@ ${cells}</div>`;
 /** Only the tables of the deciding measure are shown. A map has its figure instead. */
 function tablesIn({ answer, figures }: Section, isShown: boolean): Html[] {
   const isDrawn = answer?.isMap && figures[0]?.name.startsWith("winners");
-  const tables = (answer?.parts ?? []).flatMap(({ table, isExtra }) =>
-    table && !(isDrawn || isExtra) === isShown ? table : [],
-  );
-  // A note that several tables share stands below the last of them.
-  return tables.map((table) =>
-    answerTable({
-      ...table,
-      notes: table.notes.filter((note) => tables.findLast(({ notes }) => notes.includes(note)) === table),
-    }),
+  return (answer?.parts ?? []).flatMap(({ table, isExtra }) =>
+    table && !(isDrawn || isExtra) === isShown ? answerTable(table) : [],
   );
 }
 

@@ -17,9 +17,8 @@ import {
 import type { Entry } from "../findings/points.ts";
 import { contenders, doubtOf } from "../findings/rank.ts";
 import { type Doubt, doubtFor, doubtText } from "../findings/reasons.ts";
-import { latencies, type Metric, throughput } from "../findings/metrics.ts";
+import { latencies, throughput } from "../findings/metrics.ts";
 import { list } from "../findings/words.ts";
-import { distinct } from "../../sdk/core/lists.ts";
 import { table } from "./table.ts";
 import { type Form, prose } from "./terminal.ts";
 
@@ -70,18 +69,13 @@ const briefCell = (measure: PairedMeasure, row: Relative): string => {
   return `${verdictOf(lead).padEnd("unclear".length)} ${ratioText(lead.interval)}`;
 };
 
-/** The tables show more measures than the answer ranks. A reason that it has `said` is not repeated. */
-export const whyUnranked = (points: readonly Point[], said: readonly Doubt["reason"][] = []): string[] => {
-  const doubtsBy = ({ measure }: Metric) =>
-    points
-      .flatMap(({ entries }) => doubtOf(contenders(measure, entries)) ?? [])
-      .filter(({ reason }) => !said.includes(reason));
-  const general = doubtsBy(throughput);
-  const ofLatency = latencies
-    .flatMap((metric) => doubtsBy(metric).map((doubt) => ({ metric, doubt })))
-    .filter(({ doubt }) => general.every((one) => one.reason !== doubt.reason));
-  const named = [...Map.groupBy(ofLatency, ({ doubt }) => doubtText(doubt))].map(
-    ([text, own]) => `${list(distinct(own.map(({ metric }) => metric.measure.title.toLowerCase())))}: ${text}`,
+/** The table of a run shows more measures than its answer ranks. A reason that the answer has `said` is not repeated. */
+export const whyUnranked = (entries: readonly Entry[], said: readonly Doubt["reason"][] = []): string[] => {
+  const doubts = [throughput, ...latencies].flatMap(({ measure, noun }) => {
+    const doubt = doubtOf(contenders(measure, entries));
+    return doubt === null || said.includes(doubt.reason) ? [] : { noun, doubt };
+  });
+  return [...Map.groupBy(doubts, ({ doubt }) => doubtText(doubt))].map(([text, own]) =>
+    prose(`${list(own.map(({ noun }) => noun))}: ${text}`),
   );
-  return distinct([...general.map((doubt) => `throughput: ${doubtText(doubt)}`), ...named]).map((text) => prose(text));
 };

@@ -95,8 +95,7 @@ export const byProtocol = (runs: Runs): RunResult[][] => [...Map.groupBy(runs, (
 
 export const protocolRatios = (runs: Runs, form: Form, said?: Said): string[] => {
   const entries = byProtocol(runs).map((own) => ({ name: nameOf(own[0]!, runs), runs: own }));
-  const points = [{ values: [], entries }];
-  return [...ratios([], points, form), ...whyUnranked(points, said?.reasons)];
+  return [...ratios([], [{ values: [], entries }], form), ...whyUnranked(entries, said?.reasons)];
 };
 
 /** Returns a table with a row of medians for each protocol. */

@@ -5,7 +5,7 @@ import { predictionText } from "../prediction/terminal.ts";
 import { operationMeasures, outageMeasureOf } from "../series/measures.ts";
 import { comparedKeys, sweepCells } from "../series/sweep.ts";
 import { checksThat, isConclusive } from "../verdict.ts";
-import { answerScreen, answersOf } from "./answer.ts";
+import { answerScreen } from "./answer.ts";
 import { briefViolations } from "./brief-verdict.ts";
 import { warnedIn, withAdvice } from "./brief-warnings.ts";
 import { reasons } from "./checks.ts";
@@ -24,7 +24,7 @@ import {
   throughputColumn,
 } from "./columns.ts";
 import { mediansLine, spreadCell } from "./medians.ts";
-import { ratios, whyUnranked } from "./ratios.ts";
+import { ratios } from "./ratios.ts";
 import { paragraph, violations, whyUnknown } from "./summary.ts";
 import { figure, whole } from "./table.ts";
 import { type Form, prose } from "./terminal.ts";
@@ -86,11 +86,6 @@ const allTables = (result: ResultFile, form: Form): string[] => {
     shown,
     ...paragraph(keyOfColumns(result.runs).map((note) => prose(note))),
     ...ratios(keys, points),
-    ...whyUnranked(points, [
-      ...(answersOf(result).some(({ isUnranked }) => isUnranked) ? (["singleRun"] as const) : []),
-      // A plan is only as long as its own measure needs, and its answer says if that lacks requests.
-      ...(result.sweep?.measure === undefined ? [] : (["fewRequests"] as const)),
-    ]),
     ...paragraph(reasons(result.runs)),
     ...sweepWarnings(warnedIn(form, result.runs)),
     ...violations(result.runs),
