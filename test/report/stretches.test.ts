@@ -59,9 +59,11 @@ function answerTo(table, measure, versus) {
 /** Returns the indexes of the points that a sentence is about. */
 function pointsIn(text, length) {
   const [, word, values] = /^(Up to|From|At) (.+?) % conflicts/.exec(text);
-  const numbers = values.match(/\d+/g).map((value) => value / 10);
-  const [from, to] = [word === "Up to" ? 0 : numbers[0], word === "From" ? length - 1 : numbers.at(-1)];
-  return Array.from({ length: to - from + 1 }, (_, index) => from + index);
+  return values.split(/, | and /).flatMap((span) => {
+    const numbers = span.match(/\d+/g).map((value) => value / 10);
+    const [from, to] = [word === "Up to" ? 0 : numbers[0], word === "From" ? length - 1 : numbers.at(-1)];
+    return Array.from({ length: to - from + 1 }, (_, index) => from + index);
+  });
 }
 
 function checkMargins(text, ratios) {

@@ -8,7 +8,7 @@ import { distinct } from "../../sdk/core/lists.ts";
 import { valuesNamed } from "../series/spoken.ts";
 import type { Finding } from "./finding.ts";
 import type { Metric } from "./metrics.ts";
-import { atValues, isOrdered, located, type Point, runsAt, shownValue, withPanels } from "./points.ts";
+import { atValues, type Entry, isOrdered, located, type Point, runsAt, shownValue, withPanels } from "./points.ts";
 import {
   type Contender,
   exactly,
@@ -71,8 +71,10 @@ export function aboutSingleRuns({ measure }: Metric, last: Standing): Sentence[]
 export const aboutWait = ({ noun }: Metric, { all }: Standing): Sentence[] =>
   all.map((one) => ({ text: `The longest ${noun} of ${one.name} is ${withUnit(one)}.`, exact: "" }));
 
-const namesOf = (all: readonly Contender[]): string[] => all.map(({ name }) => name);
+const namesOf = (all: readonly Entry[]): string[] => all.map(({ name }) => name);
 const withUnit = (one: Contender): string => phrase(valueText(one), one.measure.unit);
+
+const isPair = ({ point, doubt }: Standing): boolean => point.entries.length === 2 && doubt?.reason !== "missing";
 
 const isWon = ({ best, behind }: Standing): boolean => best.length > 0 && behind.length > 0;
 
@@ -97,13 +99,13 @@ function outcomeOf(standing: Standing): string {
   return JSON.stringify([isWon(standing), isFar(standing), reason, winners, namesOf(standing.flawed).sort()]);
 }
 
-/** Values without an order, such as sites, have no neighbours. */
+/** Values without an order, such as sites, have no neighbours. Points that decide nothing share a sentence, which gives their reason once. */
 function stretchesOf(axis: readonly Standing[]): Standing[][] {
-  if (!isOrdered(axis[0]!.point)) return [...Map.groupBy(axis, outcomeOf).values()];
   const stretches: Standing[][] = [];
-  for (const standing of axis) {
-    const last = stretches.at(-1);
-    if (last !== undefined && outcomeOf(last[0]!) === outcomeOf(standing)) last.push(standing);
+  for (const [at, standing] of axis.entries()) {
+    const alike = stretches.findLast(([first]) => outcomeOf(first!) === outcomeOf(standing));
+    if (alike && (alike.at(-1) === axis[at - 1] || !isOrdered(standing.point) || isOpen(standing)))
+      alike.push(standing);
     else stretches.push([standing]);
   }
   return stretches;
@@ -112,6 +114,7 @@ function stretchesOf(axis: readonly Standing[]): Standing[][] {
 function aboutStretch(metric: Metric, stretch: readonly Standing[], axis: readonly Standing[], link = ""): Sentence {
   const first = stretch[0]!;
   const doubt = isOpen(first) ? doubtAt(first) : null;
+  const who = isPair(first) ? `whether ${list(namesOf(first.point.entries), "or")}` : "who";
   const parts = [
     withPanels([first.point], "for"),
     placeOf(pointsIn(stretch), pointsIn(axis)),
@@ -119,7 +122,7 @@ function aboutStretch(metric: Metric, stretch: readonly Standing[], axis: readon
     first.flawed.length > 0 && `apart from ${list(namesOf(first.flawed))}`,
     doubt === null
       ? claimOn(metric, stretch)
-      : `these runs do not show who has ${titleOf(metric, first)}: ${doubtText(doubt)}`,
+      : `these runs do not show ${who} has ${titleOf(metric, first)}: ${doubtText(doubt)}`,
   ];
   const measured = stretch.filter(({ all }) => all.length > 0);
   return {
@@ -135,8 +138,8 @@ const pointsIn = (standings: readonly Standing[]): Point[] => standings.map(({ p
 const comparatives = { lowest: "lower", highest: "higher", shortest: "shorter" };
 
 /** The better one of a pair need not be the best in the table. */
-const titleOf = ({ best, noun }: Metric, { point }: Standing): string =>
-  `the ${point.entries.length === 2 ? comparatives[best] : best} ${noun}`;
+const titleOf = ({ best, noun }: Metric, standing: Standing): string =>
+  `the ${isPair(standing) ? comparatives[best] : best} ${noun}`;
 
 function claimOn(metric: Metric, stretch: readonly Standing[]): string {
   const first = stretch[0]!;
