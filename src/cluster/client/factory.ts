@@ -101,7 +101,7 @@ export class ClientFactory {
         route: this.#routes.of(0, index % load.stride),
         view: this.#views[index % load.stride] ?? null,
         timeout,
-        waitsInLine: this.#plan.waitsInLine,
+        lockRules: this.#plan.lockRules,
         host: load,
         watcher,
       }),

@@ -15,6 +15,7 @@ import type { Learner } from "./learner.ts";
 import type { LoadSettings } from "./load-settings.ts";
 import type { Think } from "./think.ts";
 import type { TransactionWatcher } from "./transactions/watcher.ts";
+import type { LockRules } from "./transactions/wait.ts";
 
 /** Describes a group to its clients. */
 export interface TargetGroup extends Placement {
@@ -69,8 +70,7 @@ export interface LoadPlan extends Pick<
   readonly slowestByte?: number;
   /** Clients probe the replicas that they have left; see probes.ts. An external system would execute the copies again. */
   readonly probes?: boolean;
-  /** See `Behaviour.waitsInLine`. */
-  readonly waitsInLine?: boolean | undefined;
+  readonly lockRules?: LockRules | undefined;
   readonly history?: RecordedHistory | undefined;
   /** If this is set, the load ends with the final sample, which goes into this history and into `history`. */
   readonly sample?: RecordedHistory | undefined;

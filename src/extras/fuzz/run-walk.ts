@@ -63,7 +63,7 @@ export const runWalk = (
       batch,
       split: given.split,
       sharesTurns: behaviourOf(given).sharesTurns,
-      waitsInLine: behaviourOf(given).waitsInLine,
+      lockRules: behaviourOf(given).lockRules,
       unicast: given.unicast,
       mayBetray: given.mayBetray,
       syncsAtOnce: given.syncsAtOnce,

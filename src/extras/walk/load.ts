@@ -91,7 +91,7 @@ export class WalkedLoad implements LoadHost {
         think: 0,
         drawsStarts: false,
         unicast: walk.settings.unicast,
-        waitsInLine: walk.settings.waitsInLine,
+        lockRules: walk.settings.lockRules,
         history,
       },
       this,

@@ -41,6 +41,7 @@ import { WalkedOperator } from "./operator.ts";
 import type { Step } from "./step.ts";
 import { quorumOf } from "./tolerance.ts";
 import type { Split } from "../../cluster/engine/split.ts";
+import type { LockRules } from "../../cluster/client/transactions/wait.ts";
 
 export interface WalkSettings extends Programs, Pick<SimulationSettings, "transactions" | "death" | "unicast"> {
   readonly partitioning?: Partitioning | undefined;
@@ -56,8 +57,7 @@ export interface WalkSettings extends Programs, Pick<SimulationSettings, "transa
   readonly split?: Split | undefined;
   /** See `Behaviour.sharesTurns`. */
   readonly sharesTurns?: boolean | undefined;
-  /** See `Behaviour.waitsInLine`. */
-  readonly waitsInLine?: boolean | undefined;
+  readonly lockRules?: LockRules | undefined;
   /** See `NodeSettings.mayBetray`. */
   readonly mayBetray?: boolean | undefined;
   /** If this is true, a record is durable as soon as it is written. */

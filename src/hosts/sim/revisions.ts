@@ -6,6 +6,7 @@
  * revisions, and append a revision. test/released/failures.test.ts fails after such a change without one.
  */
 import type { ReplicaId } from "../../sdk/core/ids.ts";
+import type { LockRules } from "../../cluster/client/transactions/wait.ts";
 import { nearestFirst, roundTrip, type Topology } from "../../cluster/network/topology.ts";
 
 export interface Behaviour {
@@ -21,8 +22,7 @@ export interface Behaviour {
   readonly sharesTurns: boolean;
   /** Clients probe a replica that they have left. Otherwise they return after ten timeouts. */
   readonly probes: boolean;
-  /** A waiting transaction renews its ticket, and polls by its place in line. Otherwise others abort it after their timeout. */
-  readonly waitsInLine: boolean;
+  readonly lockRules: LockRules;
   /** `packetLoss` hits packets, which small messages share. Otherwise it hits each message once, whatever its size. */
   readonly losesPackets: boolean;
 }
@@ -41,15 +41,16 @@ const revision0: Behaviour = {
   shapesClients: false,
   sharesTurns: false,
   probes: false,
-  waitsInLine: false,
+  lockRules: { waitsInLine: false, allowsForRounds: false },
   losesPackets: false,
 };
 const revision1: Behaviour = { ...revision0, noticesCrashes: true, nearestFirst };
 const revision2: Behaviour = { ...revision1, competes: true };
 const revision3: Behaviour = { ...revision2, shapesClients: true, sharesTurns: true, probes: true };
-const revision4: Behaviour = { ...revision3, waitsInLine: true };
+const revision4: Behaviour = { ...revision3, lockRules: { waitsInLine: true, allowsForRounds: false } };
 const revision5: Behaviour = { ...revision4, losesPackets: true };
-const revisions = [revision0, revision1, revision2, revision3, revision4, revision5];
+const revision6: Behaviour = { ...revision5, lockRules: { waitsInLine: true, allowsForRounds: true } };
+const revisions = [revision0, revision1, revision2, revision3, revision4, revision5, revision6];
 
 export const latestRevision = revisions.length - 1;
 

@@ -66,7 +66,7 @@ export class SimulatedLoad implements Actor, LoadHost {
         nearest: (site) => behaviourOf(settings).nearestFirst(topology, replicas, site),
         slowestByte: behaviourOf(settings).shapesClients ? slowestByteOf(topology) : 0,
         probes: behaviourOf(settings).probes,
-        waitsInLine: behaviourOf(settings).waitsInLine,
+        lockRules: behaviourOf(settings).lockRules,
         history: hooks.history,
         sample: hooks.lastLook,
         budget: hooks.budget,

@@ -5,6 +5,7 @@ import { describe, expect, test } from "vitest";
 import raft from "../../../protocols/raft/index.ts";
 import { checkLinearizability, kv } from "../../../src/check/index.ts";
 import { RecordedHistory } from "../../../src/check/recorded-history.ts";
+import { Coordinator } from "../../../src/cluster/client/transactions/coordinator.ts";
 import { defaultTransactions } from "../../../src/cluster/client/transactions/settings.ts";
 import { capabilitiesOf } from "../../../src/sdk/core/capabilities.ts";
 import { decodeCall } from "../../../src/sdk/core/transaction-calls.ts";
@@ -140,6 +141,25 @@ test("transactions that wait in line for longer than the timeout commit as they 
   expect(short.latencies("response").mean).toBeGreaterThan(second);
   expect(short.counts).toEqual(long.counts);
 });
+
+test.each([
+  [100, 1000],
+  [400, 2400],
+])(
+  "if a command takes %d ms, a timeout of a second lets a write abort a transaction after %d ms",
+  (round, expected) => {
+    const host = { now: 0, counted: () => {} };
+    const write = { range: 0, operation: { type: "put", key: "k", value: Uint8Array.of(1) } };
+    const holders = [{ ticket: { client: 1, attempt: 1, coordinator: 0, began: 0 }, keys: ["k"] }];
+    const task = new Coordinator({ client: 2, timeout: second }, host).send([write]);
+    // The client does not sleep here, so it sees the lock after each round.
+    for (let next = task.next().value; typeof next === "number" || next[0] === write;) {
+      if (typeof next !== "number") host.now += round * millisecond;
+      next = task.next([{ type: "locked", holders }]).value;
+    }
+    expect(host.now / millisecond - round).toBe(expected);
+  },
+);
 
 test("a read whose versions have been dropped is refused, and begins again", simulation, () => {
   const transactions = { staleness: 100 * millisecond, versions: 150 * millisecond };

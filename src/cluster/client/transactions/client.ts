@@ -69,7 +69,7 @@ export class TransactionClient extends LanedClient {
     // Renewals are commands, so a run would measure something else if a longer timeout made them rarer.
     const renewal = Math.floor(Math.min(seat.timeout, second) / 3);
     this.#coordinator = new Coordinator(
-      { client: seat.number, timeout: seat.timeout, renewal, hasVersions, waitsInLine: seat.waitsInLine },
+      { client: seat.number, timeout: seat.timeout, renewal, hasVersions, lockRules: seat.lockRules },
       {
         ...load,
         get now() {

@@ -14,7 +14,7 @@ import type { KeyOperation, Operation, OperationResult } from "../../../sdk/core
 import type { RangeId } from "../../../sdk/core/ranges.ts";
 import { encodeCall, isOlder, type CallReply, type Ticket } from "../../../sdk/core/transaction-calls.ts";
 import type { TransactionEvent } from "../../measure/transactions.ts";
-import { backoffAfter, Wait, type Blocker, type WaitSettings } from "./wait.ts";
+import { backoffAfter, patience, Wait, type Blocker, type LockRules, type WaitSettings } from "./wait.ts";
 
 export interface Call {
   readonly range: RangeId;
@@ -51,8 +51,7 @@ export interface CoordinatorSettings extends WaitSettings {
   readonly client: number;
   /** This is true if writes get a time, so that they can be read in the past. */
   readonly hasVersions: boolean;
-  /** This is false only for saved fuzz cases. See `Behaviour.waitsInLine`. */
-  readonly waitsInLine?: boolean | undefined;
+  readonly lockRules?: LockRules | undefined;
 }
 
 /** A client remembers for this many timeouts that an attempt was in its way. */
@@ -115,7 +114,7 @@ export class Coordinator {
   ): Task<(CallReply | undefined)[]> {
     const host = this.#host;
     let calls = parts.map((part) => ({ range: part.range, operation: prepareOf(part, ticket) }));
-    if (this.#settings.waitsInLine === false) return yield* this.send(calls, ticket);
+    if (this.#settings.lockRules?.waitsInLine === false) return yield* this.send(calls, ticket);
     const ranges = parts.map(({ range }) => range);
     const wait = new Wait(ticket, ranges, this.#settings, host.now);
     const votes: (CallReply | undefined)[] = parts.map(() => undefined);
@@ -145,7 +144,9 @@ export class Coordinator {
   *send(calls: readonly Call[], ticket?: Ticket): Task<(CallReply | undefined)[]> {
     const replies: (CallReply | undefined)[] = calls.map(() => undefined);
     const began = this.#host.now;
+    let fastest = this.#settings.lockRules?.allowsForRounds === false ? 0 : Infinity;
     for (let open = [...calls.keys()], hasWaited = false; ; hasWaited = true) {
+      const sent = this.#host.now;
       const found = yield open.map((index) => calls[index]!);
       const blocked = found.flatMap((reply, at) => {
         if (reply.type === "locked")
@@ -157,8 +158,10 @@ export class Coordinator {
       if (!hasWaited) this.#host.counted("lockWaits");
       open = open.filter((index) => replies[index] === undefined);
       const { now } = this.#host;
+      fastest = Math.min(fastest, now - sent);
+      const timeout = patience(this.#settings.timeout, fastest);
       const victims = blocked.filter(
-        ({ ticket: other }) => (ticket !== undefined && isOlder(ticket, other)) || this.#isOverdue(other, now),
+        ({ ticket: other }) => (ticket !== undefined && isOlder(ticket, other)) || this.#isOverdue(other, now, timeout),
       );
       if (victims.length > 0) yield* removeLocks(victims);
       else yield backoffAfter(now - began);
@@ -166,8 +169,7 @@ export class Coordinator {
   }
 
   /** Returns whether this ticket, which is in the way, has been so for the timeout. */
-  #isOverdue({ client, attempt, renewals = 0 }: Ticket, now: Micros): boolean {
-    const { timeout } = this.#settings;
+  #isOverdue({ client, attempt, renewals = 0 }: Ticket, now: Micros, timeout: Micros): boolean {
     const name = `${client}.${attempt}.${renewals}`;
     if (this.#met.has(name)) return now - this.#met.get(name)! >= timeout;
     for (const [other, since] of this.#met) {

@@ -16,6 +16,7 @@ import { RoutedClient, type View } from "../routed-client.ts";
 import type { Think } from "../think.ts";
 import type { Call } from "./coordinator.ts";
 import type { TransactionWatcher } from "./watcher.ts";
+import type { LockRules } from "./wait.ts";
 
 /** Says which client this is, and how it reaches the ranges. */
 export interface Seat {
@@ -26,7 +27,7 @@ export interface Seat {
   readonly route: Route;
   readonly view: View | null;
   readonly timeout: Micros;
-  readonly waitsInLine?: boolean | undefined;
+  readonly lockRules?: LockRules | undefined;
   readonly host: ClientHost & { readonly now: Micros };
   readonly watcher?: TransactionWatcher | undefined;
 }

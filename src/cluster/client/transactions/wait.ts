@@ -15,6 +15,14 @@ export interface WaitSettings {
   readonly renewal: Micros;
 }
 
+/** These are false only in the fuzz cases that earlier versions have saved. */
+export interface LockRules {
+  /** A waiting transaction renews its ticket, and polls by its place in line. Otherwise others abort it after their timeout. */
+  readonly waitsInLine: boolean;
+  /** A call that takes no place in line has the same `patience` as a transaction. Otherwise it has its timeout. */
+  readonly allowsForRounds: boolean;
+}
+
 /** A client that is next in line sleeps for a quarter of the time that it has waited there, within these bounds. */
 const [minBackoff, maxBackoff] = [100, 50 * millisecond];
 
@@ -22,6 +30,13 @@ export const backoffAfter = (waited: Micros): Micros => Math.min(Math.max(waited
 
 /** A transaction takes this many commands in a row: prepare, decide and resolve. */
 const roundsPerTurn = 3;
+
+/**
+ * Returns how long a ticket may go without renewal, if a command takes `round`. A timeout that is too short for two
+ * transactions says nothing about the holder, and aborting each of its attempts would block the keys for ever.
+ */
+export const patience = (timeout: Micros, round: Micros): Micros => Math.max(timeout, 2 * roundsPerTurn * round);
+
 /** A waiter that oversleeps holds up all behind it, so it sleeps for only this share of the time that it expects to wait. */
 const sleptShare = 2 / 3;
 /** Readers leave a line all at once, whatever its length. So a sleep is at most this many times as long as the wait before it. */
@@ -109,9 +124,8 @@ export class Wait {
     return this.#polled;
   }
 
-  /** A timeout that is too short for two transactions on this network says nothing about the blocker. */
   #isDead(since: Micros): boolean {
-    return this.#polledAt - since >= Math.max(this.#settings.timeout, 2 * roundsPerTurn * this.#round);
+    return this.#polledAt - since >= patience(this.#settings.timeout, this.#round);
   }
 
   get #renewalDue(): Micros {
