@@ -145,7 +145,7 @@ describe("what matters most comes first", () => {
     const [[alert], [sentence]] = [alertsIn(answerOf(result)), said(result)];
     expectTexts([alert, sentence], / 4 s.*Protocol A/, /Protocol B.* 1\sms/);
     for (const text of outputsOf(result)) expectInOrder(text, alert, sentence);
-    expect(answerOfRun(answersOf(result)).lines[0]).toBe(`! ${alert}`);
+    expect(answerOfRun(answersOf(result))[0]).toBe(`! ${alert}`);
     expect(answerOf(result).parts[0].table.cells.at(-1)).toEqual(["Protocol A", "stopped"]);
     expect(said(result).join()).not.toContain("Protocol A");
   });

@@ -9,7 +9,7 @@ import { checkThresholds, parseThreshold } from "../../src/bench/result/threshol
 import { doubtFor } from "../../src/report/findings/reasons.ts";
 import { markdownFindings } from "../../src/report/page/findings-markdown.ts";
 import { page } from "../../src/report/page/page.ts";
-import { answerScreen, answersOf } from "../../src/report/terminal/answer.ts";
+import { answerOfRun, answerScreen, answersOf } from "../../src/report/terminal/answer.ts";
 import { winnersOf } from "../../src/report/findings/winners.ts";
 import { siteP50Measure, siteP99Measure, throughputMeasure } from "../../src/report/series/measures.ts";
 import { briefSummary } from "../../src/report/terminal/brief.ts";
@@ -62,6 +62,7 @@ const measures = [
 
 const leadOfSecond = (measure, a, b) => leadOf(sampleOf(measure, b), sampleOf(measure, a));
 const partOf = (name, runs) => answersOf(decidedBy(name, runs))[0].parts[0];
+const screensOf = (runs) => [summary, briefSummary].map((of) => of(runs, answerOfRun(answersOf(resultOf(...runs)))));
 const compared = (name, a, b) => compareResults(a, b, true).points[0].metrics.find(({ metric }) => metric === name);
 
 sampled(test, [100, 400])(
@@ -72,7 +73,7 @@ sampled(test, [100, 400])(
     const property = fc.property(experiments, (experiment) => {
       const [a, b] = sidesOf(experiment);
       const runs = [...a, ...b];
-      const texts = [summary(runs), briefSummary(runs), comparisonSummary(compareResults(a, b, true), a, b)];
+      const texts = [...screensOf(runs), comparisonSummary(compareResults(a, b, true), a, b)];
       for (const [measure, name] of measures) {
         const lead = leadOfSecond(measure, a, b);
         seen.add(lead.reason ?? lead.kind);
@@ -181,7 +182,6 @@ test("dropped requests leave every latency undecided, and miss a threshold", sim
   expect(new Set(latencies.map(({ reason }) => reason))).toEqual(new Set(["shedLoad"]));
   const { verdict } = doubtFor("shedLoad", runs);
   expect(verdictsIn(answersOf(resultOf(...runs))[0])).toEqual([{ doubt: "shedLoad" }]);
-  for (const text of [summary(runs), briefSummary(runs), comparisonSummary(comparison, a, b)])
-    expect(text).toContain(verdict);
+  for (const text of [...screensOf(runs), comparisonSummary(comparison, a, b)]) expect(text).toContain(verdict);
   expect(checkThresholds([parseThreshold("response.p99<9s")], a[0])).toMatchObject([{ measured: null, held: false }]);
 });

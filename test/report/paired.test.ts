@@ -210,7 +210,6 @@ describe("unpaired live runs", () => {
     expect(verdicts(folder(runs))).toEqual([{ doubt: "singleRun" }]);
     const answers = answersOf(resultOf(...runs));
     expect(sectionsOf(folder(runs))[0]!.answer!.remedy).toContain(flag);
-    expect(summary(runs).split(flag)).toHaveLength(2);
     // The command's last line has the flags.
     expect(summary(runs, answerOfRun(answers))).not.toContain(flag);
     expect(summary(runs.slice(1))).not.toContain(doubtFor("singleRun", runs).verdict);

@@ -121,6 +121,15 @@ test("a note on the marks of several tables stands once", () => {
   expect(answerScreen(result).split(bestNote)).toHaveLength(2);
 });
 
+test("if the protocols are level with every kind of read, the answer names the best kind", () => {
+  const runs = Object.entries({ log: 100, lease: 300 }).flatMap(([kind, throughputOpsPerSec]) =>
+    [0, 1].map((id) => run(id, { throughputOpsPerSec, readBy: kind, varied: { "read-by": kind } })),
+  );
+  expect(textsOf("throughput", runs).at(-1)).toBe(
+    "Protocol A with lease reads has the higher throughput, 300 ops/s, which is 3 times as much as Protocol A with reads through the log.",
+  );
+});
+
 test("scenarios keep the order of their plan", () => {
   const runs = ["z", "a"].flatMap((scenario) =>
     [0, 1].flatMap((conflict) => [0, 1].map((id) => run(id, { scenario, varied: { scenario, conflict } }))),
@@ -228,7 +237,7 @@ test.each([
   const [{ figures, ...section }] = sectionsOf(...sources);
   const html = page({ sources, sections: [{ ...section, figures: [] }], drawings: new Map(), timelines: new Map() });
   const outputs = [
-    answerOfRun(answersOf(resultOf(...runs))).lines,
+    answerOfRun(answersOf(resultOf(...runs))),
     answerScreen(swept).split("\n\n")[0].split(/\s+/),
     [html.split("<table")[0]],
     figures[0].spec.title.subtitle,

@@ -11,7 +11,7 @@ import { valueNamed } from "../series/spoken.ts";
 import { type AnswerTable, answerTable, mapTable } from "../tables/answer.ts";
 import { duration, number } from "../text.ts";
 import { type Capacities, capacityAnswer } from "./capacity.ts";
-import { type Metric, metricFor, metricIn, tailOf, throughput } from "./metrics.ts";
+import { type Metric, metricFor, metricIn, percentiles, tailOf, throughput } from "./metrics.ts";
 import { outages, survivors } from "./outages.ts";
 import {
   byPanel,
@@ -25,9 +25,10 @@ import {
   withoutBaselines,
 } from "./points.ts";
 import { questionFor, titleFor } from "./question.ts";
-import { contenders, hasSingleLiveRuns, hasStopped, type Standing, standings } from "./rank.ts";
-import type { Doubt } from "./reasons.ts";
+import { contenders, doubtOf, hasSingleLiveRuns, hasStopped, type Standing, standings } from "./rank.ts";
+import { type Doubt, doubtText } from "./reasons.ts";
 import { aboutSingleRuns, aboutStretches, aboutTail, aboutWait, type Sentence } from "./sentences.ts";
+import { list } from "./words.ts";
 
 /** One table of an answer, and what is said about it. */
 export interface Part {
@@ -67,7 +68,8 @@ const meaningOfWait: Note = {
   text: "The wait is the highest latency of any request at a healthy site, which is one whose replica was not the target of the fault.",
 };
 
-export const sentencesIn = ({ parts }: Answer): Sentence[] => parts.flatMap(({ sentences }) => sentences);
+export const sentencesIn = ({ parts }: Pick<Answer, "parts">): Sentence[] =>
+  parts.flatMap(({ sentences }) => sentences);
 
 /** `key` is null if nothing varies. */
 export function answerTo(asked: Asked, given: Setting, key: string | null): Answer {
@@ -105,6 +107,7 @@ export function answerTo(asked: Asked, given: Setting, key: string | null): Answ
     });
   };
   const notes = mainNotesOn(namedSeries(setting), { advises: true, showsRate: isAboutRates || addsRate, isUnranked });
+  const parts = (capacity?.parts ?? partsOf()).map(withoutLaterNotes);
   const replaced = `The plan asks for ${asked.measure}, which these runs did not measure.`;
   return {
     question: isUnranked ? titleFor(metric, all) : (!isReplaced && asked.question) || questionFor(metric, all),
@@ -117,12 +120,25 @@ export function answerTo(asked: Asked, given: Setting, key: string | null): Answ
       ...(isReplaced ? [{ level: "doubt", text: replaced } as const] : []),
       ...(metric.measure === waitMeasure ? [meaningOfWait] : []),
       ...notesAt(notes, "assumption", "doubt", "remark"),
+      ...(key === null ? otherDoubts(all[0]!, sentencesIn({ parts })) : []),
     ],
     headline: isSingle ? headlineOf(all[0]!) : [],
-    parts: (capacity?.parts ?? partsOf()).map(withoutLaterNotes),
+    parts,
     isMap: isMap && capacity === null,
     ...(capacity && { capacities: capacity.capacities }),
   };
+}
+
+/** The table of a run also shows measures that its answer does not rank. */
+function otherDoubts({ entries }: Point, said: readonly Sentence[]): Note[] {
+  const doubts = [throughput, ...percentiles].flatMap(({ measure, noun }) => {
+    const doubt = doubtOf(contenders(measure, entries));
+    return doubt === null || said.some(({ reason }) => reason === doubt.reason) ? [] : { noun, doubt };
+  });
+  return [...Map.groupBy(doubts, ({ doubt }) => doubtText(doubt))].map(([text, own]) => ({
+    level: "remark",
+    text: `${list(own.map(({ noun }) => noun))}: ${text}`,
+  }));
 }
 
 /** A note that several tables share stands below the last of them. */
@@ -161,7 +177,15 @@ export function sentencesOn(
   const axisOf = (one: Metric): Standing[] =>
     isLimited ? standingsAt(one, inPair(panel), inPair(all)) : standingsAt(one, panel, all);
   const [axis, p99] = [axisOf(metric), tailOf(metric, runsAt(panel))];
-  return [...aboutStretches(metric, axis), ...(p99 === undefined ? [] : aboutTail(p99, axisOf(p99), axis))];
+  // If no protocol is ever behind, a reader still wants to know the best of the values, such as kinds of read.
+  const areAlike = axis.length > 1 && axis.every(({ best, behind }) => best.length > 1 && behind.length === 0);
+  const ofValues =
+    areAlike && !isOrdered(panel[0]!) ? standings(metric.measure, bySetting(withoutBaselines(panel))) : [];
+  return [
+    ...aboutStretches(metric, axis),
+    ...(ofValues[0]?.behind[0] ? aboutStretches(metric, ofValues) : []),
+    ...(p99 === undefined ? [] : aboutTail(p99, axisOf(p99), axis)),
+  ];
 }
 
 /** Makes the first protocol's settings the series: the panels of a numeric key, or else the values of the key. */

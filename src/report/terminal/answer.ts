@@ -10,7 +10,7 @@ import { lines } from "../text.ts";
 import { briefVerdict } from "./brief-verdict.ts";
 import { briefWarnings, noteLines } from "./brief-warnings.ts";
 import { chosenFlags, scenarioNotes, termsOf } from "./header.ts";
-import { paragraph, type Said } from "./summary.ts";
+import { paragraph } from "./summary.ts";
 import { table } from "./table.ts";
 import { folded, type Form, prose, red, terminalWidth } from "./terminal.ts";
 
@@ -31,12 +31,9 @@ const wrapped = (text: string, width = answerWidth()): string => folded(text, wi
 const isOpening = ({ level, kind }: Note): boolean => level === "assumption" || kind === "outage";
 
 /** `run` has its own table, so it needs only the notes and the sentences. */
-export const answerOfRun = (answers: readonly Answer[], form: Form = "brief"): Said => {
+export const answerOfRun = (answers: readonly Answer[], form: Form = "brief"): string[] => {
   const [notes, sentences] = [answers.flatMap((answer) => answer.notes), answers.flatMap(sentencesIn)];
-  return {
-    lines: [...noteLines(notes, form), ...sentences.map(({ text }) => wrapped(text, terminalWidth()))],
-    reasons: sentences.flatMap(({ reason }) => reason ?? []),
-  };
+  return [...noteLines(notes, form), ...sentences.map(({ text }) => wrapped(text, terminalWidth()))];
 };
 
 /** Returns the end of a sweep's output. The `full` form has printed a header and the warnings before it. */

@@ -9,20 +9,11 @@ import { header } from "./header.ts";
 import { limitText, msColumn, pooled, pooledNote, responseColumns, type Runs, throughputColumn } from "./columns.ts";
 import { listOf, optionalColumns } from "./main-figures.ts";
 import { marginCell, mediansLine } from "./medians.ts";
-import {
-  byProtocol,
-  bySite,
-  medianTable,
-  paragraph,
-  protocolRatios,
-  remarksOn,
-  type Said,
-  thresholds,
-} from "./summary.ts";
+import { byProtocol, bySite, medianTable, paragraph, protocolRatios, remarksOn, thresholds } from "./summary.ts";
 import { prose } from "./terminal.ts";
 
 /** The answer comes last, after every reason to doubt it. */
-export const briefSummary = (runs: Runs, said?: Said): string => {
+export const briefSummary = (runs: Runs, answer: readonly string[] = []): string => {
   const rows = byProtocol(runs);
   const isMean = rows.length > 1 && metricFor(runs).measure.name.endsWith("mean");
   return [
@@ -30,7 +21,7 @@ export const briefSummary = (runs: Runs, said?: Said): string => {
     rows.length === 1
       ? [listOf(runs), ...pooledNote(runs).map((note) => prose(`  ${note}`))].join("\n")
       : overview(runs),
-    ...protocolRatios(runs, "brief", said),
+    ...protocolRatios(runs, "brief"),
     ...bySite(
       runs,
       `${isMean ? "mean" : "median"} latency by site, ms`,
@@ -45,7 +36,7 @@ export const briefSummary = (runs: Runs, said?: Said): string => {
       ...remarks(runs),
       ...briefWarnings(runs),
     ].join("\n"),
-    ...paragraph(said?.lines ?? []),
+    ...paragraph(answer),
   ].join("\n\n");
 };
 

@@ -1,4 +1,4 @@
-/** Formats how live protocols compare: the ratios of paired runs, or the advice that single runs give none. */
+/** Formats the ratios of paired runs. */
 import { verdictOf } from "../../bench/result/comparison.ts";
 import { isOffered } from "../../bench/result/lead.ts";
 import {
@@ -15,10 +15,7 @@ import {
   whyNoRatio,
 } from "../findings/paired.ts";
 import type { Entry } from "../findings/points.ts";
-import { contenders, doubtOf } from "../findings/rank.ts";
-import { type Doubt, doubtFor, doubtText } from "../findings/reasons.ts";
-import { latencies, throughput } from "../findings/metrics.ts";
-import { list } from "../findings/words.ts";
+import { doubtFor } from "../findings/reasons.ts";
 import { table } from "./table.ts";
 import { type Form, prose } from "./terminal.ts";
 
@@ -67,15 +64,4 @@ const briefCell = (measure: PairedMeasure, row: Relative): string => {
   if (isOffered(measure, [...row.runs, ...row.baseline.runs])) return verdictText(measure, row);
   const lead = leadOver(measure, row)!;
   return `${verdictOf(lead).padEnd("unclear".length)} ${ratioText(lead.interval)}`;
-};
-
-/** The table of a run shows more measures than its answer ranks. A reason that the answer has `said` is not repeated. */
-export const whyUnranked = (entries: readonly Entry[], said: readonly Doubt["reason"][] = []): string[] => {
-  const doubts = [throughput, ...latencies].flatMap(({ measure, noun }) => {
-    const doubt = doubtOf(contenders(measure, entries));
-    return doubt === null || said.includes(doubt.reason) ? [] : { noun, doubt };
-  });
-  return [...Map.groupBy(doubts, ({ doubt }) => doubtText(doubt))].map(([text, own]) =>
-    prose(`${list(own.map(({ noun }) => noun))}: ${text}`),
-  );
 };

@@ -2,7 +2,6 @@
 import { alignedPercent, wholePercent } from "../../bench/result/percent.ts";
 import { type RunResult } from "../../bench/result/result.ts";
 import { faultList, throughputAround } from "../faults.ts";
-import type { Doubt } from "../findings/reasons.ts";
 import { missingSites, withoutFaults } from "../findings/verdict.ts";
 import type { Listing } from "../tables/by-run.ts";
 import { partitions, tenures, transactionColumns } from "../tables/parts.ts";
@@ -42,26 +41,20 @@ import {
   withAnswersOnly,
 } from "../../bench/result/metric.ts";
 import { parseThreshold } from "../../bench/result/threshold.ts";
-import { ratios, whyUnranked } from "./ratios.ts";
+import { ratios } from "./ratios.ts";
 import { readPathTable } from "./read-paths.ts";
 import { figure, table, whole } from "./table.ts";
 import { failure, type Form, prose, isPipe } from "./terminal.ts";
 import { protocolNamer } from "../series/tolerance.ts";
 
-/** The answer of a run, and the reasons that it gives for naming no winner. */
-export interface Said {
-  readonly lines: readonly string[];
-  readonly reasons: readonly Doubt["reason"][];
-}
-
 /** The answer comes last, after every reason to doubt it. */
-export const summary = (runs: Runs, said?: Said, form: Form = "full"): string =>
+export const summary = (runs: Runs, answer: readonly string[] = [], form: Form = "full"): string =>
   [
     headerOf(runs, mediansLine(byProtocol(runs)), form),
     ...thresholds(runs),
     overview(runs),
     ...paragraph([...[keyOfOverview(runs), ...keyOfColumns(runs)].map((note) => prose(note)), ...lateCommits(runs)]),
-    ...protocolRatios(runs, "full", said),
+    ...protocolRatios(runs, "full"),
     ...transactions(runs),
     ...byOperation(runs),
     ...readPathTable(runs, (run) => labelOf(run, runs)),
@@ -85,7 +78,7 @@ export const summary = (runs: Runs, said?: Said, form: Form = "full"): string =>
     ...withoutFaults(runs).map(({ text }) => prose(text)),
     ...warnings(warnedIn(form, runs)),
     ...violations(runs),
-    ...paragraph(said?.lines ?? []),
+    ...paragraph(answer),
   ].join("\n\n");
 
 export const paragraph = (lines: readonly string[]): string[] => (lines.length === 0 ? [] : [lines.join("\n")]);
@@ -93,9 +86,9 @@ export const paragraph = (lines: readonly string[]): string[] => (lines.length =
 /** Groups the repeats of each protocol. Tables of measurements show their medians, and tables of events every run. */
 export const byProtocol = (runs: Runs): RunResult[][] => [...Map.groupBy(runs, (run) => run.protocol).values()];
 
-export const protocolRatios = (runs: Runs, form: Form, said?: Said): string[] => {
+export const protocolRatios = (runs: Runs, form: Form): string[] => {
   const entries = byProtocol(runs).map((own) => ({ name: nameOf(own[0]!, runs), runs: own }));
-  return [...ratios([], [{ values: [], entries }], form), ...whyUnranked(entries, said?.reasons)];
+  return ratios([], [{ values: [], entries }], form);
 };
 
 /** Returns a table with a row of medians for each protocol. */
