@@ -175,6 +175,14 @@ test(
   },
 );
 
+test("a p99 that seems to contradict the mean is named, even if it has too few requests", simulation, async () => {
+  const [runs] = await inFiveRegions({ conflict: "0.1", repeat: "1" });
+  expect(partOf("siteMean.mean", runs).sentences.map(({ text }) => text)).toEqual([
+    expect.stringMatching(/^EPaxos has the lower mean latency/),
+    expect.stringMatching(/^However, .* p99 latency: .*too few requests/),
+  ]);
+});
+
 test("dropped requests leave every latency undecided, and miss a threshold", simulation, async () => {
   const [runs, a, b] = await inFiveRegions({ rate: "400", clients: "1", set: ["outstanding=4"] });
   const comparison = compareResults(a, b);

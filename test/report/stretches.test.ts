@@ -66,16 +66,19 @@ function pointsIn(text, length) {
   });
 }
 
+/** `ratios` has those of all winners for each point. */
 function checkMargins(text, ratios) {
   const [, first, last = first, unit] = /, ([\d.]+)(?: to ([\d.]+))? (%|times)/.exec(text);
-  const margins = ratios.map((ratio) => (unit === "%" ? 100 * Math.abs(ratio - 1) : ratio));
+  const margins = ratios.map((own) => own.map((ratio) => (unit === "%" ? 100 * Math.abs(ratio - 1) : ratio)));
   const peaks = [...(text.split(", but ")[1] ?? "").matchAll(/([\d.]+) (?:%|times) at/g)].map(([, value]) => value);
   const stated = [first, last, ...peaks].map(Number);
   const step = unit === "%" ? 1 : 0.1;
-  expect(Math.min(...margins)).toBeGreaterThanOrEqual(Math.min(...stated) - step / 2);
-  expect(Math.max(...margins)).toBeLessThanOrEqual(Math.max(...stated) + step / 2);
-  expect(Math.abs(margins[0] - first)).toBeLessThanOrEqual(3 * step);
-  expect(Math.abs(margins.at(-1) - last)).toBeLessThanOrEqual(3 * step);
+  expect(Math.min(...margins.flat())).toBeGreaterThanOrEqual(Math.min(...stated) - step / 2);
+  expect(Math.max(...margins.flat())).toBeLessThanOrEqual(Math.max(...stated) + step / 2);
+  const ends = [...margins[0], ...margins.at(-1)];
+  expect(Math.min(first, last)).toBeGreaterThanOrEqual(Math.min(...ends) - 3 * step);
+  expect(Math.max(first, last)).toBeLessThanOrEqual(Math.max(...ends) + 3 * step);
+  expect((last - first) * (margins.at(-1)[0] - margins[0][0])).toBeGreaterThanOrEqual(-1e-9);
 }
 
 const gap = (a, b) => 1 - Math.min(a.value, b.value) / Math.max(a.value, b.value);
@@ -96,7 +99,7 @@ function checkSentence(text, columns, isMore) {
     if (next === undefined) return null;
     const runnersUp = sorted.filter(({ value }) => value === next.value).map(({ letter }) => letter);
     expect(lettersIn(margin)).toEqual(expect.arrayContaining(runnersUp));
-    return sorted[0].value / next.value;
+    return tied.map(({ value }) => value / next.value);
   });
   expect(text.includes(" are level in ")).toBe(ratios.includes(null));
   if (ratios.includes(null)) return "level";

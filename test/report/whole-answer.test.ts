@@ -101,10 +101,10 @@ test("a point at which the winner has almost nothing does not hide the margins o
   ]);
 });
 
-test("if the winner is one of two, the margin is that of the slower one", () => {
+test("if the winner is one of two, the sentence says whose margin it gives", () => {
   const runs = [repeats(0, 100, 101, 102), repeats(1, 50, 70, 140), repeats(2, 5, 5, 5)];
   expect(textsOf("throughput", overConflicts(runs.flat()))).toEqual([
-    "At 0 and 100 % conflicts, Protocol A or Protocol B has the highest throughput, at least 14 times as much as Protocol C.",
+    "At 0 and 100 % conflicts, Protocol A or Protocol B has the highest throughput, and the best value is 20.2 times as much as Protocol C.",
   ]);
 });
 
@@ -123,10 +123,12 @@ test("a note on the marks of several tables stands once", () => {
 
 test("if the protocols are level with every kind of read, the answer names the best kind", () => {
   const runs = Object.entries({ log: 100, lease: 300 }).flatMap(([kind, throughputOpsPerSec]) =>
-    [0, 1].map((id) => run(id, { throughputOpsPerSec, readBy: kind, varied: { "read-by": kind } })),
+    [0, 1].map((id) =>
+      run(id, { throughputOpsPerSec: throughputOpsPerSec + id, readBy: kind, varied: { "read-by": kind } }),
+    ),
   );
   expect(textsOf("throughput", runs).at(-1)).toBe(
-    "Protocol A with lease reads has the higher throughput, 300 ops/s, which is 3 times as much as Protocol A with reads through the log.",
+    "Protocol B with lease reads has the higher throughput, 301 ops/s, which is 3 times as much as Protocol B with reads through the log.",
   );
 });
 

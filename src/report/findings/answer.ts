@@ -177,10 +177,11 @@ export function sentencesOn(
   const axisOf = (one: Metric): Standing[] =>
     isLimited ? standingsAt(one, inPair(panel), inPair(all)) : standingsAt(one, panel, all);
   const [axis, p99] = [axisOf(metric), tailOf(metric, runsAt(panel))];
-  // If no protocol is ever behind, a reader still wants to know the best of the values, such as kinds of read.
+  // If no protocol is ever behind, a reader still wants the best value, such as a kind of read. Nobody chooses a scenario.
   const areAlike = axis.length > 1 && axis.every(({ best, behind }) => best.length > 1 && behind.length === 0);
-  const ofValues =
-    areAlike && !isOrdered(panel[0]!) ? standings(metric.measure, bySetting(withoutBaselines(panel))) : [];
+  const isChoice = areAlike && !isOrdered(panel[0]!) && panel[0]!.key !== "scenario";
+  const winners = axis.map(({ point, best }) => ({ ...point, entries: best.slice(0, 1) }));
+  const ofValues = isChoice ? standings(metric.measure, bySetting(winners)) : [];
   return [
     ...aboutStretches(metric, axis),
     ...(ofValues[0]?.behind[0] ? aboutStretches(metric, ofValues) : []),
@@ -188,16 +189,15 @@ export function sentencesOn(
   ];
 }
 
-/** Makes the first protocol's settings the series: the panels of a numeric key, or else the values of the key. */
+/** Makes the settings the series: the panels of a numeric key, or else the values of the key. Each point has one protocol. */
 function bySetting(points: readonly Point[]): Point[] {
-  const [[protocol] = []] = seriesAt(points);
   const hasOrder = isOrdered(points[0]!);
   return (hasOrder ? byValue(points) : byPanel(points)).map((own) => {
     const { key, x, settings } = own[0]!;
-    const entries = own.flatMap((point) => {
-      const name = `${protocol} with ${hasOrder ? point.settings : valueNamed(key!, point.x)}`;
-      return point.entries.filter((one) => one.name === protocol).map(({ runs }) => ({ name, runs }));
-    });
+    const entries = own.map(({ entries: [only], ...point }) => ({
+      name: `${only!.name} with ${hasOrder ? point.settings : valueNamed(key!, point.x)}`,
+      runs: only!.runs,
+    }));
     const place = hasOrder ? { key, x } : { key: settings === "" ? null : "", x: settings };
     return { ...place, panel: "", settings: "", entries };
   });

@@ -151,7 +151,9 @@ function claimOn(metric: Metric, stretch: readonly Standing[]): string {
   }
   const areLevel = stretch.every((standing) => doubtAt(standing) === null);
   const winners = `${list(names, areLevel ? "and" : "or")} ${areLevel && names.length > 1 ? "have" : "has"}`;
-  return `${winners} ${titleOf(metric, first)}, ${value && `${value}, which is `}${marginIn(stretch)}`;
+  // Winners that are not level may be far apart, so the sentence says whose margin it gives.
+  const whose = areLevel ? value && `${value}, which is` : `and the best value is ${value && `${value},`}`.trim();
+  return `${winners} ${titleOf(metric, first)}, ${phrase(whose, marginIn(stretch, areLevel))}`;
 }
 
 /** The table of a sweep has the values. But the length of an outage matters more than who has the shortest. */
@@ -163,31 +165,28 @@ function valueIn({ measure }: Metric, stretch: readonly Standing[]): string {
 }
 
 /** Gives the margins at both ends of the stretch in their order, and those between them that lie outside of that range. */
-function marginIn(stretch: readonly Standing[]): string {
-  // Winners that are not level may be far apart, so the margin is then that of the last of them.
-  const areLevel = stretch.every((standing) => doubtAt(standing) === null);
-  const ratios = stretch.map(({ best, behind: [next] }) => {
-    const winner = (areLevel ? best : best.toReversed()).find((one) => isAhead(one, next!)) ?? best[0]!;
-    return leadOf(winner, next!).ratio;
-  });
+function marginIn(stretch: readonly Standing[], areLevel: boolean): string {
   const direction = stretch[0]!.best[0]!.measure.better;
   if (isFar(stretch[0]!)) return `far ${direction} than ${rivalsIn(stretch)}`;
-  const isFactor = Math.min(...ratios) >= 2;
-  const [step, unit, comparison] = isFactor ? [0.1, "times", "as much as"] : [1, "%", `${direction} than`];
-  const margins = ratios.map((ratio) => (isFactor ? ratio : 100 * Math.abs(ratio - 1)));
-  const [least, most] = [Math.min(margins[0]!, margins.at(-1)!), Math.max(margins[0]!, margins.at(-1)!)];
-  // A margin that is only just outside widens the range.
-  const [low, high] = boundsOf(
-    margins.filter((margin) => margin > least - 2 * step && margin < most + 2 * step),
-    step,
+  const leads = stretch.flatMap(({ point, best, behind: [next] }) =>
+    best.slice(0, areLevel ? undefined : 1).map((winner) => ({ point, ratio: leadOf(winner, next!).ratio })),
   );
-  const ends = distinct(margins[0]! > margins.at(-1)! ? [high, low] : [low, high]).join(" to ");
-  const beyond = stretch.flatMap(({ point }, at) => {
+  const isFactor = leads.every(({ ratio }) => ratio >= 2);
+  const [step, unit, comparison] = isFactor ? [0.1, "times", "as much as"] : [1, "%", `${direction} than`];
+  const margins = leads.map(({ ratio }) => (isFactor ? ratio : 100 * Math.abs(ratio - 1)));
+  const marginsAt = (end: number): number[] => margins.filter((_, at) => leads[at]!.point === stretch.at(end)!.point);
+  const [first, last] = [marginsAt(0), marginsAt(-1)];
+  const [least, most] = [Math.min(...first, ...last), Math.max(...first, ...last)];
+  // A margin that is only just outside widens the range.
+  const near = margins.filter((margin) => margin > least - 2 * step && margin < most + 2 * step);
+  const [low, high] = boundsOf(near, step);
+  const ends = distinct(first[0]! > last[0]! ? [high, low] : [low, high]).join(" to ");
+  const beyond = leads.flatMap(({ point }, at) => {
     const [margin] = boundsOf([margins[at]!], step);
     const isExtreme = at === margins.indexOf(Math.max(...margins)) || at === margins.indexOf(Math.min(...margins));
     return isExtreme && (margin < low || margin > high) ? `${margin} ${unit} ${atValues([point], [point])}` : [];
   });
-  const bound = !areLevel || stretch.some(({ behind }) => behind[0]!.isLowerBound) ? "at least" : "";
+  const bound = stretch.some(({ behind }) => behind[0]!.isLowerBound) ? "at least" : "";
   return phrase(bound, ends, unit, comparison, rivalsIn(stretch)) + (beyond[0] ? `, but ${list(beyond)}` : "");
 }
 
