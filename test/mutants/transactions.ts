@@ -190,7 +190,7 @@ export const transactions: readonly Mutant[] = [
     "nobody removes the locks of a dead client",
     ["liveness"],
     [
-      { file: coordinator, find: " || this.#isOverdue(other, now)", replace: "" },
+      { file: coordinator, find: " || this.#isOverdue(other, now, timeout)", replace: "" },
       { file: wait, find: " && !this.#isDead(since)", replace: "" },
     ],
   ),

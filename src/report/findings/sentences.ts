@@ -9,16 +9,7 @@ import { valuesNamed } from "../series/spoken.ts";
 import type { Finding } from "./finding.ts";
 import type { Metric } from "./metrics.ts";
 import { atValues, type Entry, isOrdered, located, type Point, runsAt, shownValue, withPanels } from "./points.ts";
-import {
-  type Contender,
-  exactly,
-  isAhead,
-  medians,
-  runnersUp,
-  type Standing,
-  valueText,
-  whyUndecided,
-} from "./rank.ts";
+import { type Contender, exactly, medians, runnersUp, type Standing, valueText, whyUndecided } from "./rank.ts";
 import { type Doubt, doubtFor, doubtText } from "./reasons.ts";
 import { boundsOf, capitalized, list, lookEqual, phrase } from "./words.ts";
 

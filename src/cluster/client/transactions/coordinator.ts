@@ -14,7 +14,7 @@ import type { KeyOperation, Operation, OperationResult } from "../../../sdk/core
 import type { RangeId } from "../../../sdk/core/ranges.ts";
 import { encodeCall, isOlder, type CallReply, type Ticket } from "../../../sdk/core/transaction-calls.ts";
 import type { TransactionEvent } from "../../measure/transactions.ts";
-import { backoffAfter, patience, Wait, type Blocker, type LockRules, type WaitSettings } from "./wait.ts";
+import { backoffAfter, lockTimeout, Wait, type Blocker, type LockRules, type WaitSettings } from "./wait.ts";
 
 export interface Call {
   readonly range: RangeId;
@@ -159,7 +159,7 @@ export class Coordinator {
       open = open.filter((index) => replies[index] === undefined);
       const { now } = this.#host;
       fastest = Math.min(fastest, now - sent);
-      const timeout = patience(this.#settings.timeout, fastest);
+      const timeout = lockTimeout(this.#settings.timeout, fastest);
       const victims = blocked.filter(
         ({ ticket: other }) => (ticket !== undefined && isOlder(ticket, other)) || this.#isOverdue(other, now, timeout),
       );

@@ -19,7 +19,7 @@ export interface WaitSettings {
 export interface LockRules {
   /** A waiting transaction renews its ticket, and polls by its place in line. Otherwise others abort it after their timeout. */
   readonly waitsInLine: boolean;
-  /** A call that takes no place in line has the same `patience` as a transaction. Otherwise it has its timeout. */
+  /** A call that takes no place in line has the same `lockTimeout` as a transaction. Otherwise it has its timeout. */
   readonly allowsForRounds: boolean;
 }
 
@@ -35,7 +35,7 @@ const roundsPerTurn = 3;
  * Returns how long a ticket may go without renewal, if a command takes `round`. A timeout that is too short for two
  * transactions says nothing about the holder, and aborting each of its attempts would block the keys for ever.
  */
-export const patience = (timeout: Micros, round: Micros): Micros => Math.max(timeout, 2 * roundsPerTurn * round);
+export const lockTimeout = (timeout: Micros, round: Micros): Micros => Math.max(timeout, 2 * roundsPerTurn * round);
 
 /** A waiter that oversleeps holds up all behind it, so it sleeps for only this share of the time that it expects to wait. */
 const sleptShare = 2 / 3;
@@ -125,7 +125,7 @@ export class Wait {
   }
 
   #isDead(since: Micros): boolean {
-    return this.#polledAt - since >= patience(this.#settings.timeout, this.#round);
+    return this.#polledAt - since >= lockTimeout(this.#settings.timeout, this.#round);
   }
 
   get #renewalDue(): Micros {
