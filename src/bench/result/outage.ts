@@ -58,7 +58,7 @@ function spansOf({ faults }: Pick<RunResult, "faults">) {
 
 /**
  * A result does not say when a request waited, so the wait must be as long as the longest fault. One request may wait that long
- * only because of its client's timeouts, so its site must also have been without any reply for half of that time.
+ * only because of its client's timeouts, so its site must also have been without any reply for almost all of that time.
  */
 function partialOutage(run: RunResult): Outage | null {
   // Of several steps that end together, the last one completes the fault.
@@ -66,7 +66,7 @@ function partialOutage(run: RunResult): Outage | null {
   const faultMs = Math.max(...Array.from(beginnings, ([endMs, atMs]) => endMs - atMs));
   const sites = run.sites.map((site) => ({
     ...site,
-    healthy: site.healthy === true && 2 * (site.longestStallMs ?? Infinity) >= faultMs,
+    healthy: site.healthy === true && (site.longestStallMs ?? Infinity) >= 0.9 * faultMs,
   }));
   const ms = longestWait.of(withAnswersOnly({ ...run, sites })) ?? 0;
   // A shorter fault may end before a sound failover does.

@@ -125,6 +125,8 @@ test.each([
 
 test.each([
   [650, null],
+  // In a closed loop, all clients of the site may wait for one timeout.
+  [2035, null],
   [3990, { ms: 4010, recovered: true, isPartial: true }],
   [undefined, { ms: 4010, recovered: true, isPartial: true }],
 ])("whether a site with one long wait has stopped, if its longest stall is %s ms", (longestStallMs, expected) => {
