@@ -6,10 +6,17 @@ import { execFileSync } from "node:child_process";
 import fs from "node:fs";
 import module from "node:module";
 import { dirname, relative, resolve } from "node:path";
+import { nodeOfClone } from "./node/find.js";
 
 const compiler = "node_modules/typescript/bin/tsc";
 const textOf = (file) => fs.readFileSync(file, "utf8");
 const pathFrom = (folder, file) => relative(folder, file).replaceAll("\\", "/");
+
+// Scripts such as `npm test` need the clone's Node, unless the user's own is recent enough to measure the CPU time of threads.
+// npm 10 does not link it, because the package for the other architecture has a program of the same name.
+const link = "node_modules/.bin/node";
+if (!process.threadCpuUsage && nodeOfClone() && !fs.existsSync(link))
+  fs.symlinkSync(pathFrom(dirname(link), nodeOfClone()), link);
 
 if (fs.existsSync(compiler) && module.stripTypeScriptTypes) {
   for (const folder of ["dist", "types"]) fs.rmSync(folder, { recursive: true, force: true });
