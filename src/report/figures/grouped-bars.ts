@@ -44,7 +44,7 @@ const thickest = 22;
 /** The share of a group's room that separates it from the next. */
 const padding = 0.14;
 
-/** It is a diagonal cross, which no series has. */
+/** This cross is thinner than any mark of a series. */
 export const meanMark = "M-1,-.7L-.7,-1L0,-.3L.7,-1L1,-.7L.3,0L1,.7L.7,1L0,.3L-.7,1L-1,.7L-.3,0Z";
 
 const at = (field: string) => ({ field, type: "quantitative" });
