@@ -16,13 +16,15 @@ import type { Section } from "./sections.ts";
 
 export type Drawings = ReadonlyMap<string, Drawing>;
 
-/** Returns the figures that are shown, row by row. The first stands beside the table. A last one that would be alone is folded. */
+/** Returns the figures that are shown, row by row. The first stands beside the table. A third or later one that would be alone is folded. */
 export function rowsOf(section: Section): ReportFigure[][] {
   const shown = section.figures.filter(({ isShown }) => isShown && !section.isFolded);
   const tables = Math.sign(tablesIn(section, true).length);
   const rows = [...Map.groupBy(shown, (_, index) => Math.floor((index + tables) / 2)).values()];
   // A sweep that needs a map has so many panels that one row fills the page.
-  return rows.filter((row, index) => index === 0 || (row.length === 2 && !section.answer?.isMap));
+  return rows.filter(
+    (row, index) => index === 0 || ((row.length === 2 || shown.length === 2) && !section.answer?.isMap),
+  );
 }
 
 /** Returns the other figures of the page, row by row. */
