@@ -53,12 +53,15 @@ export const generatorRemediesOf = (plan: Plan, run: PlannedRun, cores: number):
   if (plan.cluster !== null || !plan.protocols.every(isProtocol)) return [];
   const [generators, share] = [generatorsOf(plan, run), plan.replicaCpu ?? 1];
   const more = generatorCounts(plan).find((count) => count > generators);
-  const isAutoSlower = share === 1 && automaticShare(layoutOf(plan).nodes, generators, cores) < 1;
-  const slower = isAutoSlower ? "auto" : Math.max(smallestShare, Number((share / 2).toFixed(2)));
+  const autoWith = (count: number): number => automaticShare(layoutOf(plan).nodes, count, cores);
+  const half = Math.max(smallestShare, Number((share / 2).toFixed(2)));
+  const slower = autoWith(generators) <= half ? "auto" : half;
+  // If the share came from `auto`, more generators may bring faster replicas, and would then be just as busy.
+  const moreHelp = more !== undefined && !(share === autoWith(generators) && autoWith(more) > share);
   return [
     ...(share > smallestShare
       ? [{ flag: `--replica-cpu ${slower}`, rest: plan.transport === "tcp" ? "" : " over tcp" }]
       : []),
-    ...(more === undefined ? [] : [{ flag: "--set generators", rest: `=${more} if cores are free` }]),
+    ...(moreHelp ? [{ flag: "--set generators", rest: `=${more} if cores are free` }] : []),
   ];
 };

@@ -24,10 +24,16 @@ const parseShare = (text: string): number => {
 
 const roundedDown = (share: number, steps: number): number => Math.floor(share * steps + 1e-9) / steps;
 
-/** The generator and the checker together cost up to three busy replicas, and a fifth of the machine stays free for bursts. */
+/** A generator has only one core on any machine, so it cannot keep up with replicas that have more than this share of one. */
+const sharePerGenerator = 0.25;
+
+/** Returns the share of `auto`, with which the replicas saturate before the load generators do. */
 export const automaticShare = (nodes: number, generators: number, cores: number): number => {
-  if (nodes + generators + 1 <= cores) return 1;
-  const share = Math.min(1, (0.8 * cores) / (nodes + 3));
+  // The load and the checker together cost up to three busy replicas, and a fifth of the machine stays free for bursts.
+  const fitting = (0.8 * cores) / (nodes + 3);
+  // Further generators allow a larger share only while each of them, and the checker, keeps a core of its own.
+  const besideGenerators = Math.max(sharePerGenerator, (cores - generators - 1) / nodes);
+  const share = Math.min(1, fitting, sharePerGenerator * generators, besideGenerators);
   return Math.max(smallestShare, roundedDown(share, share < 0.2 ? 100 : 20));
 };
 

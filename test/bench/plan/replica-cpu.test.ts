@@ -20,10 +20,24 @@ test.each([
   ["1", 1, 2, 1],
   ["auto", 5, 2, 0.2],
   ["auto", 9, 2, 0.13],
-  ["auto", 5, 6, 0.6],
-  ["auto", 5, 7, 1],
+  ["auto", 3, 2, 0.25],
+  ["auto", 1, 2, 0.25],
+  ["auto", 5, 7, 0.25],
+  ["auto", 5, 64, 0.25],
 ])("%s for %i replicas on %i cores is %d", (text, nodes, cores, share) => {
   expect(replicaCpuOf(text, nodes, 1, cores, cores)).toBe(share);
+});
+
+test.each([
+  [5, 2, 64, 0.5],
+  [5, 8, 64, 1],
+  [5, 4, 10, 1],
+  [5, 4, 8, 0.6],
+  [3, 8, 10, 0.3],
+  [3, 4, 4, 0.25],
+  [5, 4, 2, 0.2],
+])("auto for %i replicas and %i generators on %i cores is %d", (nodes, generators, cores, share) => {
+  expect(replicaCpuOf("auto", nodes, generators, cores, cores)).toBe(share);
 });
 
 test.each(["", "0", "8", "1/0", "1/", "1/2/2", "-0.1", "half"])("the share %j is refused", (text) => {
@@ -33,7 +47,7 @@ test.each(["", "0", "8", "1/0", "1/", "1/2/2", "-0.1", "half"])("the share %j is
 test("auto counts no hardware threads, and a share that needs them gets a notice", () => {
   const notices: string[] = [];
   onNotice((text) => notices.push(text));
-  expect([replicaCpuOf("auto", 5, 1, 4, 8), notices.length]).toEqual([0.4, 0]);
+  expect([replicaCpuOf("auto", 5, 1, 2, 4), notices.length]).toEqual([0.2, 0]);
   expect([replicaCpuOf("1", 5, 1, 4, 8), notices]).toEqual([1, [expect.stringContaining("hardware threads")]]);
 });
 
