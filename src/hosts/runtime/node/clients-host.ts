@@ -182,6 +182,8 @@ export class ClientsHost implements NodeRole, LoadHost {
           ? this.#prepare()
           : this.#send.connections.onceConnected(this.#prepare);
       case phase.warmUp:
+        // An interrupted run gets here while its clients still connect, and then ends its replicas.
+        this.#send.connections?.stopWaiting();
         if (this.#settings.untilSteady) this.#warming = new SteadyWatch(now, this.#load.answered);
         this.#budget?.begin(now);
         this.#budgeted = "warm-up";
@@ -332,9 +334,7 @@ export class ClientsHost implements NodeRole, LoadHost {
     this.#work.sent(node, this.#send.all!(node, requests, this.#load.siteOf(indexes[0]!)), requests.length);
   };
 
-  /** An interrupted run may have left that phase while the clients connected. */
   readonly #prepare = (): void => {
-    if (this.#phase !== phase.prepare) return;
     this.#load.prepare();
     this.#reportPreparation();
   };

@@ -22,8 +22,10 @@ export interface OwnConnections {
   frames(node: NodeId, client: number): FrameQueue;
   /** Dials that connection soon, unless it exists. */
   connect(node: NodeId, client: number): void;
-  /** Calls `then` in a turn, when all those connections are up or have failed. */
+  /** Calls `then` in a turn, when all those connections are up. Until then, one that fails can end the run. */
   onceConnected(then: () => void): void;
+  /** Cancels `onceConnected`. */
+  stopWaiting(): void;
 }
 
 /** `numbers` is the number of ranges times that of load generators. */

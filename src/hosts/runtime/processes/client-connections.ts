@@ -14,6 +14,8 @@ import type { ProcessRuntime } from "./process-runtime.ts";
  */
 const maxHandshakes = 256;
 
+const flag = "--set connections=per-client";
+
 type Runtime = Pick<ProcessRuntime, "endpoint" | "turn" | "report" | "decline">;
 
 export class ClientConnections implements OwnConnections {
@@ -53,6 +55,10 @@ export class ClientConnections implements OwnConnections {
     else this.#onConnected = then;
   }
 
+  stopWaiting(): void {
+    this.#onConnected = null;
+  }
+
   /** The run is over, so its clients must not dial again. */
   close(): void {
     this.#isClosed = true;
@@ -71,21 +77,40 @@ export class ClientConnections implements OwnConnections {
     for (const [key, frames] of this.#waiting) {
       const [node, slot] = [Math.floor(key / slots), key % slots];
       this.#waiting.delete(key);
-      this.#runtime.endpoint.dialClient(node, { slot, slots }, this.#onHandshake);
+      this.#runtime.endpoint.dialClient(node, { slot, slots }, (failure) => this.#onHandshake(node, failure));
       this.#links.frames(node, slot)!.append(frames.takeAll());
       if (++this.#handshakes === maxHandshakes) return;
     }
   }
 
-  readonly #onHandshake = (failure: Failure | null): void => {
+  #onHandshake(node: number, failure: Failure | null): void {
     this.#handshakes--;
-    if (this.#isClosed) return;
-    // A client that lacks its connection would only time out, and the run would measure that.
-    const limit = failure?.refusal ?? limitBehind(failure?.reason);
-    if (limit === undefined) return this.#runtime.turn(this.#goOn);
+    if (failure !== null && !this.#isClosed) this.#onFailure(node, failure);
+    if (!this.#isClosed) this.#runtime.turn(this.#goOn);
+  }
+
+  /**
+   * A client that lacks its connection would only time out, and the run would measure that. So any failure before the load ends
+   * the run. Later only a limit does, because a replica may have crashed.
+   */
+  #onFailure(node: number, { address, reason, refusal }: Failure): void {
+    const isBeforeLoad = this.#onConnected !== null;
+    const ownLimit = limitBehind(reason);
+    const failed = `a client could not connect to node ${node} at ${address.host}:${address.port} (${reason})`;
+    if (ownLimit !== undefined) this.#endRun(`${ownLimit}; use fewer --clients`);
+    else if (isBeforeLoad && !this.#runtime.endpoint.linked(node)) {
+      // The generator's own link is down too, so the number of clients is not the cause. The clients go on, because the node
+      // may be a former member, which only the coordinator knows for certain.
+      const remedy = "check that the node runs, and that this load generator can reach it at that address";
+      this.#runtime.decline(`${flag}: ${failed}; ${remedy}`, node);
+    } else if (refusal !== undefined) this.#endRun(`${refusal}; use fewer --clients`);
+    else if (isBeforeLoad) this.#endRun(`${failed}; use fewer --clients, or ${remedyFor(reason)}`);
+  }
+
+  #endRun(reason: string): void {
     this.close();
-    this.#runtime.decline(`--set connections=per-client: ${limit}; use fewer --clients`);
-  };
+    this.#runtime.decline(`${flag}: ${reason}`);
+  }
 
   readonly #goOn = (): void => {
     this.#dialWaiting();
@@ -105,8 +130,14 @@ export class ClientConnections implements OwnConnections {
 }
 
 /** Returns undefined for an error that has nothing to do with the number of connections. */
-const limitBehind = (code: string | undefined): string | undefined => {
+const limitBehind = (code: string): string | undefined => {
   if (code === "EMFILE") return "the clients have reached the limit of open files (ulimit -n)";
   if (code === "ENFILE") return "the clients have reached the machine's limit of open files";
   return code === "EADDRNOTAVAIL" ? "the clients have used up the range of local ports" : undefined;
 };
+
+/** Returns the remedy for a handshake that has failed although the node can be reached. */
+const remedyFor = (code: string): string =>
+  code === "ETIMEDOUT"
+    ? "check whether the node is overloaded, or a firewall drops connections"
+    : "raise the limit on connections of any proxy or firewall on the way";

@@ -42,8 +42,8 @@ export type NodeReport =
   | { readonly type: "probed"; readonly trips: ReadonlyMap<number, number> }
   /** The node is about to exit, because it cannot write its journal. */
   | { readonly type: "stopped"; readonly reason: string }
-  /** The node cannot take part in the run. */
-  | { readonly type: "declined"; readonly reason: string };
+  /** The node cannot take part in the run. If it lacks only the node `unreachable`, it can still serve a run without that. */
+  | { readonly type: "declined"; readonly reason: string; readonly unreachable?: number };
 
 /** Executions are too frequent for V8's serializer. They begin with this byte, whereas its output begins with 0xff. */
 const executedTag = 0;

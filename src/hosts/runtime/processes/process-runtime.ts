@@ -168,9 +168,9 @@ export class ProcessRuntime implements NodeRuntime, EndpointListener {
     this.#send(report);
   }
 
-  /** Tells the coordinator that the node cannot take part in its run. */
-  decline(reason: string): void {
-    this.#send({ type: "declined", reason });
+  /** Tells the coordinator that the node cannot take part in its run, unless that run goes without the node `unreachable` anyway. */
+  decline(reason: string, unreachable?: number): void {
+    this.#send({ type: "declined", reason, ...(unreachable !== undefined && { unreachable }) });
   }
 
   /** Tells the coordinator why the process is about to exit. */

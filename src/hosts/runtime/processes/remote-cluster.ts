@@ -217,7 +217,10 @@ export class RemoteCluster implements Cluster, EndpointListener {
     }
     if (report.type === "probed") return void this.#roundTrips.set(node, report.trips);
     if (report.type === "stopped") return void this.#stopped.set(node, `stopped: ${report.reason}`);
-    if (report.type === "declined") return this.listener.failed(this.#nameOf(node), new UsageError(report.reason));
+    if (report.type === "declined") {
+      if (report.unreachable !== undefined && this.#finished.has(report.unreachable)) return;
+      return this.listener.failed(this.#nameOf(node), new UsageError(report.reason));
+    }
     if (report.type === "replica" || report.type === "clients") this.finished(node);
     this.listener.reported(node, report);
     if (report.type !== "members" || this.phase > phase.boot) return;

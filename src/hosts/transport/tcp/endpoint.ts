@@ -62,6 +62,7 @@ export interface ConnectionLimit {
 
 /** Says why a handshake has failed. `refusal` is the other end's answer, if it gave one. */
 export interface Failure {
+  readonly address: Address;
   readonly reason: string;
   readonly refusal?: string | undefined;
 }
@@ -362,7 +363,8 @@ export class Endpoint {
     const fingerprint = this.#fingerprintOf(self, node);
     let awaitsChallenge = false;
     let refusal: string | undefined;
-    const connection = new Connection(connect(addresses[node]!, secure), {
+    const address = addresses[node]!;
+    const connection = new Connection(connect(address, secure), {
       received: (bytes, start, end) => {
         if (awaitsChallenge) {
           const signature = crypto!.sign(proofOf(bytes.subarray(start, end), self, node));
@@ -379,7 +381,7 @@ export class Endpoint {
       closed: (reason) => {
         clearTimeout(timer);
         this.#unidentified.delete(connection);
-        ended({ reason: reason ?? "closed by the other end", refusal });
+        ended({ address, reason: reason ?? "closed by the other end", refusal });
       },
     });
     this.#unidentified.add(connection);

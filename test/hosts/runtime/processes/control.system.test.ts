@@ -10,9 +10,16 @@ import { phase, type Phase } from "../../../../src/hosts/runtime/node/phase.ts";
 import type { NodeRole } from "../../../../src/hosts/runtime/node/runtime.ts";
 import { Timers } from "../../../../src/hosts/runtime/node/timers.ts";
 import { coordinatorNode } from "../../../../src/hosts/runtime/processes/config.ts";
-import { decodeControl, encodeControl, type ProcessControl } from "../../../../src/hosts/runtime/processes/control.ts";
+import {
+  decodeControl,
+  encodeControl,
+  encodeReport,
+  type ProcessControl,
+} from "../../../../src/hosts/runtime/processes/control.ts";
 import { ProcessRuntime } from "../../../../src/hosts/runtime/processes/process-runtime.ts";
 import { RemoteCluster } from "../../../../src/hosts/runtime/processes/remote-cluster.ts";
+import { UsageError } from "../../../../src/sdk/core/errors.ts";
+import { firstReplicas } from "../../../../src/sdk/core/ids.ts";
 import { clusterOf, until, written } from "../../../support/cluster.ts";
 import { settingsWith } from "../fixtures/settings.ts";
 
@@ -111,4 +118,23 @@ test("a coordinator sends no control messages to a replica that it has given up"
   expect(killed).toHaveBeenCalledWith(0);
   expect(lost).toHaveBeenCalledWith(0, "was disconnected");
   expect(orders[0]).toEqual(["attach", "enter"]);
+});
+
+test("a node that clients cannot reach ends the run only if it is a member", async () => {
+  const file = await readCluster(written(folder, "former-member.yaml", await clusterOf(2, 1)));
+  const onRunningCluster = settingsWith({ replicas: 2, shared: { firstClient: 0, keyPrefix: "" } });
+  const failed = vi.fn<ClusterListener["failed"]>();
+  const listener = { failed, killed() {}, reported() {} } as unknown as ClusterListener;
+  const cluster = new RemoteCluster(onRunningCluster, file, listener);
+  onTestFinished(() => cluster.terminate());
+  const report = (from: number, message: Parameters<typeof encodeReport>[0]): void => {
+    const bytes = encodeReport(message);
+    cluster.received(from, bytes, 0, bytes.length);
+  };
+  report(0, { type: "members", members: firstReplicas(1), changes: 1 });
+  cluster.missed(1, file.replicas[1]!, "ECONNREFUSED");
+  report(2, { type: "declined", reason: "no former member", unreachable: 1 });
+  expect(failed).not.toHaveBeenCalled();
+  report(2, { type: "declined", reason: "no member", unreachable: 0 });
+  expect(failed.mock.calls).toEqual([["load 0", expect.any(UsageError)]]);
 });
