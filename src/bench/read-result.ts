@@ -29,6 +29,7 @@ import {
 } from "./result/result.ts";
 import { asParsed, documentOf } from "../sdk/text/document.ts";
 import { readText } from "../sdk/text/file.ts";
+import { withUnusedOptions } from "./plan/unused-options.ts";
 
 const count = z.number().min(0);
 // A result is untrusted input. Its strings must not break a table's line, control a terminal, or name outside files.
@@ -259,6 +260,7 @@ const run = z.looseObject({
   options: z.record(label, scalar),
   nonDefault: z.record(label, scalar).exactOptional(),
   automaticOptions: z.array(label).exactOptional(),
+  unusedOptions: z.array(label).exactOptional(),
   toleratedFailures: count.nullable().exactOptional(),
   failureDetection: z
     .object({
@@ -440,7 +442,7 @@ const fields = z.looseObject({
     })
     .exactOptional(),
   knees: z.array(knee).exactOptional(),
-  runs: z.array(run),
+  runs: z.array(run).transform(withUnusedOptions),
 });
 
 const shape = fields.superRefine(({ sweep, runs }, context) => {

@@ -193,7 +193,7 @@ function faultNotes(series: readonly NamedRuns[]): string[] {
 const lossNote =
   "the step loss tests correctness, and its tail latencies show timeouts; --set packetLoss models retransmissions instead";
 
-function noteOn(series: readonly NamedRuns[], text: string, applies: (run: RunResult) => boolean): string[] {
+export function noteOn(series: readonly NamedRuns[], text: string, applies: (run: RunResult) => boolean): string[] {
   if (!series.some(({ runs }) => runs.some(applies))) return [];
   return [series.length === 1 && series[0]!.runs.every(applies) ? text : `${text}: ${scopeOf(series, applies)}`];
 }

@@ -13,6 +13,7 @@ import { betterLeader } from "../plan/leader.ts";
 import { layoutOf, readByOfRun, spreadOf, type Plan, type PlannedRun } from "../plan/planned.ts";
 import { harnessName, shadowingOptions } from "../plan/precedence.ts";
 import { defaultsOf, isProtocol, type SubjectUse } from "../plan/subject.ts";
+import { unusedOptionsOf } from "../plan/unused-options.ts";
 import type { RunResult } from "../result/result.ts";
 import type { Outcome } from "./outcome.ts";
 import { settingName, withoutOwner } from "../../sdk/core/setting.ts";
@@ -21,6 +22,7 @@ type Terms = Pick<
   RunResult,
   | "nonDefault"
   | "automaticOptions"
+  | "unusedOptions"
   | "toleratedFailures"
   | "multicast"
   | "splitsBatches"
@@ -34,6 +36,7 @@ type Values = Readonly<Record<string, OptionValue>>;
 export const termsOf = (plan: Plan, run: PlannedRun, { recorder, replicasReported }: Outcome): Terms => ({
   nonDefault: nonDefaultOf(plan, run.protocol),
   ...automaticOptionsOf(plan, run.protocol),
+  ...(unusedOptionsOf(plan).length > 0 && { unusedOptions: unusedOptionsOf(plan) }),
   toleratedFailures: run.protocol.toleratedFailures ?? null,
   ...(run.protocol.multicast && { multicast: true }),
   ...(run.protocol.commutative &&

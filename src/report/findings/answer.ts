@@ -2,6 +2,7 @@
 import { isStall } from "../../bench/result/metric.ts";
 import type { Asked } from "../../bench/sweep/plan-file.ts";
 import { median } from "../../bench/result/interval.ts";
+import { appliedPart } from "../series/unused-options.ts";
 import { p50Measure, p99Measure, sitesDiffer, throughputMeasure, waitMeasure } from "../series/measures.ts";
 import { namedSeries } from "../series/named-runs.ts";
 import { mainNotesOn, type Note, notesAt } from "../series/notes.ts";
@@ -71,13 +72,14 @@ const meaningOfWait: Note = {
 export const sentencesIn = ({ parts }: Pick<Answer, "parts">): Sentence[] =>
   parts.flatMap(({ sentences }) => sentences);
 
-/** `key` is null if nothing varies. */
-export function answerTo(asked: Asked, given: Setting, key: string | null): Answer {
-  const setting = withSpokenNames(given, "(failed a check)");
+/** `varied` is the key of the sweep's axis, or null if nothing varies. */
+export function answerTo(asked: Asked, given: Setting, varied: string | null): Answer {
+  const whole = withSpokenNames(given, "(failed a check)");
+  const [setting, key] = appliedPart(whole, varied);
   const all = pointsOf(setting, key);
   const metric = metricIn(setting.runs, asked.measure) ?? metricFor(setting.runs);
   const isReplaced = asked.measure !== undefined && !metricIn(setting.runs, asked.measure);
-  const isSingle = key === null && setting.series.length === 1;
+  const isSingle = varied === null && setting.series.length === 1;
   // With one protocol, a reader compares its settings.
   const isAlone =
     key !== null && setting.series.length === 1 && all.some(({ panel, x }) => panel || typeof x === "string");
@@ -106,7 +108,7 @@ export function answerTo(asked: Asked, given: Setting, key: string | null): Answ
       ];
     });
   };
-  const notes = mainNotesOn(namedSeries(setting), { advises: true, showsRate: isAboutRates || addsRate, isUnranked });
+  const notes = mainNotesOn(namedSeries(whole), { advises: true, showsRate: isAboutRates || addsRate, isUnranked });
   const parts = (capacity?.parts ?? partsOf()).map(withoutLaterNotes);
   const replaced = `The plan asks for ${asked.measure}, which these runs did not measure.`;
   return {

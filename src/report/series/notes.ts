@@ -33,6 +33,7 @@ import { without } from "./families.ts";
 import { statedReadsOf } from "./phrases.ts";
 import { toleranceNote } from "./tolerance.ts";
 import { withUnits } from "./units.ts";
+import { isUnused, unusedNotes } from "./unused-options.ts";
 
 /**
  * The levels, from the most important to the least:
@@ -90,6 +91,7 @@ export function notesOn(series: readonly NamedRuns[], reading: Reading = {}): No
   const isDetail = (run: RunResult): boolean =>
     !isCompared || (isSweep && !(isTooSmallForSlowPath(run) && !run.alwaysFast!.unless.options));
   return [
+    ...at("assumption", unusedNotes(series)),
     ...detection.map((text) => ({ level: "assumption", text, long: `${reaction}; so ${differentTimes}` }) as const),
     ...at("assumption", routingNotes(series), poorLeader(runs, advises), noBatching(runs), unequalOptions(unequal)),
     ...doubtsOn(series, advises),
@@ -146,7 +148,7 @@ function changedOptions(series: readonly NamedRuns[], withAutomatic: boolean, na
     const { nonDefault = {}, automaticOptions = [], conflictRate, connections } = run;
     const stated = { conflict: conflictRate?.nominal, reads: statedReadsOf(run), connections };
     const known = Object.entries(stated).flatMap(([key, value]) => (nonDefault[key] === value ? key : []));
-    known.push(...Object.keys(nonDefault).filter((key) => named.includes(withoutOwner(key))));
+    known.push(...Object.keys(nonDefault).filter((key) => named.includes(withoutOwner(key)) || isUnused(run, key)));
     return { ...run, nonDefault: without(nonDefault, [...known, ...(withAutomatic ? [] : automaticOptions)]) };
   };
   return optionsNote(withUnits(series.map(({ name, runs }) => ({ name, runs: runs.map(trimmed) }))));

@@ -8,6 +8,9 @@ import { list } from "../../../report/findings/words.ts";
 import { nonDefaultOf } from "../../../bench/run/terms.ts";
 import { distancesOf } from "../../../bench/run/result-of.ts";
 import { ageText } from "../../../bench/result/topology-age.ts";
+import { unusedText } from "../../../report/series/unused-options.ts";
+import { needsOf } from "../../../bench/plan/harness-options.ts";
+import { harnessOptionsIn, unusedAmong, unusedOptionsOf } from "../../../bench/plan/unused-options.ts";
 import type { Plan } from "../../../bench/plan/planned.ts";
 import { virtualTime } from "../../../report/series/simulated.ts";
 import { plural, distinct } from "../../../sdk/core/lists.ts";
@@ -99,6 +102,8 @@ const heading = (plans: readonly Plan[], { results, placements }: Ranking): stri
   const load = results.length === 0 ? "" : ` · ${plural(clientsPerSite, "client")} per site`;
   const clients = topology!.clients?.map((site) => sites[site]!);
   const age = distancesOf(plan).topologyAge;
+  // An estimate depends on the replica that clients ask, but on no other option of the harness.
+  const unused = results.length > 0 ? unusedOptionsOf(plan) : harnessOptionsIn(plan).filter((name) => name !== "ask");
   const sizes = plans.map((one, index) => (index < plans.length - 1 ? one.replicas : plural(one.replicas, "replica")));
   const where =
     (clients ?? sites).length > 8
@@ -112,7 +117,8 @@ const heading = (plans: readonly Plan[], { results, placements }: Ranking): stri
           `${placements === 1 ? "one placement" : `the best of ${whole(placements)} ways to place the replicas`}, for clients at ${plans[0]!.typed.sites ? where : "each replica"}`,
         ]),
     `topology ${topology!.name.replace(/@[^/]*$/, "")}${age ? ` (${ageText(age)})` : ""}`,
-    ...nonDefault(plan),
+    ...nonDefault(plan, unused),
+    ...unused.map((name) => unusedText(name, flagsFor(name))),
     ...(results.length === 0
       ? ["all latencies are estimated from the round trips, not simulated"]
       : virtualTime(results)),
@@ -130,13 +136,18 @@ const targetLegend = ({ thresholds }: Plan, groups: readonly Group[]): string[] 
   ];
 };
 
+/** `rank` has no flags for the transport and the disk, so an option that needs one of those needs another command. */
+const flagsFor = (name: string): string =>
+  unusedAmong([name], true, "none").length > 0 ? `run or sweep with ${needsOf(name)!.flags}` : "--simulate best or all";
+
 /** The first line has the conflict rate and the share of reads already. */
-const nonDefault = (plan: Plan): string[] => {
+const nonDefault = (plan: Plan, unused: readonly string[]): string[] => {
   const isOfPlugin = (name: string, protocol: SubjectUse): boolean =>
     [protocol, plan.workload].some(({ options }) => Object.hasOwn(options, name));
   const settings = plan.protocols.flatMap((protocol) =>
     Object.entries(nonDefaultOf(plan, protocol))
       .filter(([name]) => name !== "conflict" && name !== "reads")
+      .filter(([name]) => isOfPlugin(name, protocol) || !unused.includes(name.replace(/^run\./, "")))
       .map(([name, value]) => ({
         text: `${name}=${typedText(value, unitOf(name, !isOfPlugin(name, protocol)))}`,
         protocol: protocol.name,

@@ -1,0 +1,36 @@
+/** Finds the options of the harness that a user has set, although they have no effect on the run. */
+import { distinct } from "../../sdk/core/lists.ts";
+import { settingName, withoutOwner } from "../../sdk/core/setting.ts";
+import type { RunResult } from "../result/result.ts";
+import { needsOf } from "./harness-options.ts";
+import type { Plan } from "./planned.ts";
+import { reachesHarness } from "./precedence.ts";
+
+/** Returns the options that were set for the harness alone. A setting that also reaches a plug-in has its effect there. */
+export function harnessOptionsIn({ typed, protocols, workload }: Plan): string[] {
+  const isOfPlugin = (name: string): boolean =>
+    [...protocols, workload].some(({ options }) => Object.hasOwn(options, name));
+  const names = typed.set.map(settingName);
+  return distinct(
+    names.filter((name) => reachesHarness(name, protocols, workload) && !isOfPlugin(name)).map(withoutOwner),
+  );
+}
+
+export const unusedAmong = (names: readonly string[], simulated: boolean, durability: string): string[] =>
+  names.filter((name) => needsOf(name)?.areMet({ simulated, durability }) === false);
+
+export const unusedOptionsOf = (plan: Plan): string[] =>
+  unusedAmong(harnessOptionsIn(plan), plan.transport === "sim", plan.durability);
+
+/**
+ * Adds `unusedOptions` to the runs of a result of 1.2.0 or earlier. Such a result does not say whether a plug-in had
+ * an option of the same name, so it stays as it is if it has a plug-in.
+ */
+export function withUnusedOptions(runs: readonly RunResult[]): readonly RunResult[] {
+  if (runs.some(({ plugin, digests }) => plugin || digests?.workload)) return runs;
+  return runs.map((run) => {
+    const names = distinct(Object.keys({ ...run.nonDefault, ...run.varied }).map(withoutOwner));
+    const unusedOptions = unusedAmong(names, run.simulated, run.environment.durability);
+    return unusedOptions.length === 0 ? run : { unusedOptions, ...run };
+  });
+}

@@ -1,0 +1,85 @@
+/** An option that had no effect is named as such, and is neither a condition nor the subject of a sentence. */
+import { expect, test } from "vitest";
+import { planOf } from "../../src/bench/plan/plan.ts";
+import { withUnusedOptions } from "../../src/bench/plan/unused-options.ts";
+import { rank } from "../../src/extras/studies/rank/rank.ts";
+import { rankSummary } from "../../src/extras/studies/rank/summary.ts";
+import { subtitleOf } from "../../src/report/series/subtitle.ts";
+import { answerOfRun, answerScreen, answersOf } from "../../src/report/terminal/answer.ts";
+import { briefSummary } from "../../src/report/terminal/brief.ts";
+import { flagsOf } from "../support/flags.ts";
+import { simulation } from "../support/kinds.ts";
+import { simulatedResult } from "../support/simulated-result.ts";
+import { decidedBy, resultOf, run, sectionsOf, sourceOf, stretchesIn, textsIn } from "./fixture.ts";
+
+const note = /option diskSync had no effect, because it needs --transport sim and --durability fsync/;
+const unwrapped = (text) => text.replaceAll(/\s+/g, " ");
+
+/** Returns the runs of two protocols at each point. Only those with `durability: "fsync"` use the option. */
+const sweepOver = (...points) =>
+  decidedBy(
+    "siteMean.mean",
+    points.flatMap((varied) =>
+      [0, 1].map((id) =>
+        run(id, {
+          varied,
+          nonDefault: { diskSync: varied.diskSync },
+          ...(varied.durability !== "fsync" && { unusedOptions: ["diskSync"] }),
+        }),
+      ),
+    ),
+  );
+const crossed = (key, values) => values.flatMap((value) => [100, 900].map((diskSync) => ({ diskSync, [key]: value })));
+
+test("a run stores its unused option, and says so instead of listing it", async () => {
+  const flags = flagsOf({ set: ["diskSync=1ms", "batch=7"], warmup: "10ms", duration: "10ms" });
+  const one = await simulatedResult(await planOf(flags, "."));
+  expect(one).toMatchObject({ nonDefault: { diskSync: 1000, batch: 7 }, unusedOptions: ["diskSync"] });
+  const text = briefSummary([one], answerOfRun(answersOf(resultOf(one))));
+  expect(text).toMatch(note);
+  expect(text).toMatch(/^non-default options: batch=7$/m);
+});
+
+test("a sweep over nothing else ranks the protocols once, and names the option only in its note", () => {
+  const result = sweepOver({ diskSync: 100 }, { diskSync: 900 });
+  expect(unwrapped(answerScreen(result))).toMatch(note);
+  expect(answerScreen(result).match(/diskSync/g)).toHaveLength(1);
+  expect(stretchesIn(answersOf(result)[0])).toEqual(["A at "]);
+});
+
+test("the figures of such a sweep have the note", simulation, () => {
+  const [{ setting, figures }] = sectionsOf(sourceOf(sweepOver({ diskSync: 100 }, { diskSync: 900 })));
+  expect(figures[0].name).toBe("site-mean-mean-by-diskSync");
+  expect(subtitleOf(setting).join(" ")).toMatch(note);
+});
+
+test("another varied key takes the place of the option", () => {
+  const result = sweepOver(...crossed("conflict", [0, 1]));
+  expect(answerScreen(result).match(/diskSync/g)).toHaveLength(1);
+  expect(stretchesIn(answersOf(result)[0])).toEqual(["A at 0 1"]);
+});
+
+test("a sweep in which only some points sync has the option's values only for those", () => {
+  const [answer] = answersOf(sweepOver(...crossed("durability", ["none", "fsync"])));
+  expect(stretchesIn(answer)).toEqual(["A at unused", "A at 100 900"]);
+  expect(textsIn(answer)[0]).not.toMatch(/µs/);
+  expect(answer.notes[0].text).toMatch(/had no effect.* at durability=none$/);
+});
+
+test.each([
+  ["built-in protocols", {}, ["diskSync"]],
+  ["a plug-in, which may have had that option itself", { plugin: true }, undefined],
+])("an older result of %s is read with the unused options %j", (_, changes, unused) => {
+  const runs = [run(0, { nonDefault: { diskSync: 1000, jitter: 5 } }), run(1, changes)];
+  expect(withUnusedOptions(runs).map(({ unusedOptions }) => unusedOptions)).toEqual([unused, undefined]);
+});
+
+test.each([
+  ["diskSync=10ms", "run or sweep with --transport sim and --durability fsync"],
+  ["jitter=10ms", "--simulate best or all"],
+])("estimates of rank with %s say that it needs %s", async (setting, flags) => {
+  const plan = await planOf(flagsOf({ topology: "even-20ms", set: [setting, "ask=leader"] }), ".");
+  const { text } = rankSummary([plan], await rank([plan], ["log"], "none", () => Promise.resolve(true)));
+  expect(text).toContain(`had no effect, because it needs ${flags}\n`);
+  expect(text).toMatch(/^non-default options: ask=leader$/m);
+});
