@@ -1,6 +1,6 @@
 /** Decides which of two series of runs is ahead. Every output formats this decision, and none makes its own. */
 import { hadAccident } from "./accidents.ts";
-import { mayBeInLockstep } from "./caveats.ts";
+import { isGeneratorLimited, mayBeInLockstep } from "./caveats.ts";
 import { type FaultDoubt, faultDoubtBetween, hadElection } from "./elections.ts";
 import { median, type Ratio, unpairedRatio } from "./interval.ts";
 import { isBehind, keptUp } from "./limit.ts";
@@ -17,8 +17,12 @@ import { mean } from "../../sdk/core/lists.ts";
 /** A series with a flaw may look better than it is, so it can be behind another but never ahead. */
 type Flaw = "shedLoad" | "failedCheck" | "spared";
 
+/** A series with one of these warnings in all runs may look worse than it is, so it can be ahead, but neither behind nor level. */
+const cpuWarnings = ["share", "generator"] as const;
+
 export type Reason =
   | Flaw
+  | (typeof cpuWarnings)[number]
   | FaultDoubt
   | "accident"
   | "singleRun"
@@ -91,6 +95,16 @@ export function sampleOf(measure: Metric, runs: readonly RunResult[]): Sample {
 export const flawBeside = ({ flaw, runs }: Sample, rivals: readonly Sample[]): Flaw | null =>
   flaw ?? (rivals.some((rival) => sparedKinds(runs, rival.runs).length > 0) ? "spared" : null);
 
+export const isLackOfCpu = (reason: string | null | undefined): boolean => cpuWarnings.some((one) => one === reason);
+
+const cpuWarningOf = (run: RunResult) =>
+  warned(run, "share") ? "share" : isGeneratorLimited(run) ? "generator" : null;
+
+function lackOfCpu({ runs }: Sample): Reason | null {
+  const all = runs.map(cpuWarningOf);
+  return all.includes(null) ? null : (all[0] ?? null);
+}
+
 /** Says how `a` stands against `b`. Unless they were paired, a relative difference below `margin` is a tie. */
 export function leadOf(
   a: Sample,
@@ -122,6 +136,8 @@ export function leadOf(
     (!paired && difference < margin && (isShown || couldShow(margin, low, high, interval) || ranAlike(a, b)));
   const flaw = isShown && !isLevel ? better.flaw : (flawBeside(low, [high]) ?? flawBeside(high, [low]));
   if (flaw !== null) return undecided(flaw);
+  const lack = lackOfCpu(worse) ?? (isShown && !isLevel ? null : lackOfCpu(better));
+  if (lack !== null) return undecided(lack);
   if (isLevel) return { kind: "level", ratio, interval };
   if (isOffered(a.measure, runs)) return undecided("offered");
   if (!isShown) return undecided("noise");

@@ -1,8 +1,8 @@
 /** Answers a sweep over clients that has a bound on latency: it gives each capacity as a ratio to that of the best leader. */
 import { boundFor, type Capacity, compareCapacities } from "../../bench/result/capacity.ts";
+import { isLackOfCpu } from "../../bench/result/lead.ts";
 import { distinct } from "../../sdk/core/lists.ts";
 import { throughputMeasure } from "../series/measures.ts";
-import { tooClose } from "../series/names.ts";
 import type { Note } from "../series/notes.ts";
 import type { Setting } from "../series/setting.ts";
 import type { AnswerTable } from "../tables/answer.ts";
@@ -11,7 +11,7 @@ import { isBaseline } from "../verdict.ts";
 import { captionOfMarks, keyOfMarks, markOf, marks } from "./marks.ts";
 import { byPanel, type Point, pointsOf, seriesAt } from "./points.ts";
 import { standings } from "./rank.ts";
-import { doubtFor } from "./reasons.ts";
+import { doubtFor, doubtText, undecidedText } from "./reasons.ts";
 import { capitalized, list, phrase } from "./words.ts";
 
 export interface Capacities {
@@ -103,7 +103,12 @@ function compared(all: readonly Capacity[]): string {
   const apart = known.filter(({ lead }) => lead.kind === "ahead" || lead.kind === "behind");
   const level = known.filter(({ lead }) => lead.kind === "level");
   const open = known.filter(({ lead }) => lead.kind === "undecided");
-  const isSingle = open.some(({ lead }) => lead.reason === "singleRun");
+  const reasons = distinct(open.map(({ lead }) => lead.reason!));
+  const runs = all.flatMap((one) => one.runs);
+  const why = reasons.flatMap((reason) => {
+    const doubt = doubtFor(reason, runs);
+    return isLackOfCpu(reason) ? doubtText(doubt) : reason === "singleRun" ? doubt.verdict : [];
+  });
   const parts = [
     ...apart.map(
       (one, index) =>
@@ -111,7 +116,7 @@ function compared(all: readonly Capacity[]): string {
     ),
     level[0] && `${namesOf(level)} ${level.length > 1 ? "are" : "is"} level with ${reference.name}`,
     open[0] &&
-      `${namesOf(open)} ${open.length > 1 ? "are" : "is"} ${tooClose} against ${reference.name}${isSingle ? ` (${doubtFor("singleRun", open[0].runs).verdict})` : ""}`,
+      `${namesOf(open)} ${open.length > 1 ? "are" : "is"} ${undecidedText(reasons)} against ${reference.name}${why[0] ? ` (${why.join("; ")})` : ""}`,
   ];
   const ratios = parts.filter(Boolean);
   const rest = [...unknown, ...(ratios.length === 0 ? [reference] : [])].sort((a, b) => b.opsPerSec - a.opsPerSec);

@@ -1,10 +1,9 @@
 /** The marks before the cells of a ranked table. Each has the same meaning in all tables. */
 import type { RunResult } from "../../bench/result/result.ts";
 import { distinct } from "../../sdk/core/lists.ts";
-import { tooClose } from "../series/names.ts";
 import { runsAt } from "./points.ts";
-import { type Standing, whyUndecided } from "./rank.ts";
-import { type Doubt, doubtFor, doubtText } from "./reasons.ts";
+import { reasonsIn, type Standing, whyUndecided } from "./rank.ts";
+import { type Doubt, doubtFor, doubtText, undecidedText } from "./reasons.ts";
 
 export const marks = { best: "*", undecided: "~", flawed: "†" };
 
@@ -16,17 +15,16 @@ export function markOf(name: string, standing: Standing): string {
   return standing.flawed.some((each) => each.name === name) ? marks.flawed : "";
 }
 
-const reasonsIn = (standing: Standing) => standing.best.flatMap((one) => whyUndecided(standing, one) ?? []);
-
 /** Explains the marks in a paper, where the best values are bold, and a reader has no use for advice. */
 export function captionOfMarks(columns: readonly Standing[]): string[] {
   const runs = runsAt(columns.map(({ point }) => point));
   const isRanked = columns.some(({ best }) => best.length > 0);
   const doubts = distinct(columns.flatMap(({ doubt }) => doubt?.verdict ?? []));
+  const reasons = columns.flatMap(reasonsIn);
   return [
     ...(isRanked ? ["Bold values are the best of their column, or level with it"] : []),
-    ...(columns.flatMap(reasonsIn).length > 0
-      ? [`${marks.undecided} marks a value that is ${tooClose} against the best`]
+    ...(reasons.length > 0
+      ? [`${marks.undecided} marks a value that is ${undecidedText(reasons)} against the best`]
       : []),
     ...flawNotes(columns, runs),
     ...doubts.map((verdict) => `${isRanked ? "Columns without a bold value" : "All columns"}: ${verdict}`),
@@ -46,7 +44,7 @@ export function keyOfMarks(columns: readonly Standing[], known: readonly Doubt["
     .filter((one) => !known.includes(one))
     .map((one) => doubtFor(one, runs))
     .map((doubt) => (["noise", "moment"].includes(doubt.reason) ? doubt.remedy : doubtText(doubt)));
-  const undecided = `${marks.undecided} ${tooClose} against the best`;
+  const undecided = `${marks.undecided} ${undecidedText(reasons)} against the best`;
   const doubts = columns.flatMap(({ doubt }) => (doubt && !known.includes(doubt.reason) ? doubtText(doubt) : []));
   const isRanked = columns.some(({ best }) => best.length > 0);
   return [

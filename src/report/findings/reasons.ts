@@ -1,8 +1,10 @@
 /** Says in words why a comparison is undecided, and what to do about it. */
-import { errorOfCosts, type Reason, slowCoreError } from "../../bench/result/lead.ts";
+import { isGeneratorLimited } from "../../bench/result/caveats.ts";
+import { errorOfCosts, isLackOfCpu, type Reason, slowCoreError } from "../../bench/result/lead.ts";
 import { percent } from "../../bench/result/percent.ts";
 import { canTakeTurns, unpairedRepeats } from "../../bench/run/ranking.ts";
 import type { RunResult } from "../../bench/result/result.ts";
+import { adviceFor } from "../../bench/result/warnings.ts";
 import { tooClose } from "../series/names.ts";
 
 export interface Doubt {
@@ -18,7 +20,7 @@ export function doubtFor(reason: Doubt["reason"], runs: readonly RunResult[]): D
     accident: ["not ranked, as every run of one side had an accident", "remove its cause and run again"],
     costs: [
       `the difference is within the ${percent(errorOfCosts(runs))} error of the CPU cost model`,
-      "run with --replica-cpu auto",
+      "run over TCP, with --replica-cpu auto instead of --costs",
     ],
     failedCheck: ["not ranked, as a check failed", "an incorrect protocol may well be faster"],
     fewRequests: ["not ranked, as there are too few requests for this percentile", "run with a longer --duration"],
@@ -30,6 +32,7 @@ export function doubtFor(reason: Doubt["reason"], runs: readonly RunResult[]): D
       "simulated clients without pauses send in waves, which can cause a difference of this size",
       "to avoid that, run with --set think=1ms or --rate",
     ],
+    generator: lackOfCpu("generator", runs.find(isGeneratorLimited)),
     missing: ["not ranked, as runs are missing", "run all protocols at this point"],
     moment: [tooClose, "the moment of the fault may explain the difference"],
     noise: [tooClose, "a higher --repeat or a longer --duration may decide it"],
@@ -42,6 +45,7 @@ export function doubtFor(reason: Doubt["reason"], runs: readonly RunResult[]): D
       "not ranked, as one site won all of a protocol's elections",
       "another order of the sites may change that leader, so compare the waits",
     ],
+    share: lackOfCpu("share", runs[0]),
     shedLoad: [
       "undecided, as requests were dropped or not answered in time",
       "compare at a load that all protocols serve",
@@ -56,6 +60,16 @@ export function doubtFor(reason: Doubt["reason"], runs: readonly RunResult[]): D
   };
   return { reason, verdict: texts[reason][0], remedy: texts[reason][1] };
 }
+
+/** The warning knows the remedy, which depends on the flags of its `run`. */
+function lackOfCpu(rule: "share" | "generator", run: RunResult | undefined): [string, string] {
+  const cause = rule === "share" ? "replicas did not get their share of a core" : "the load generator was the limit";
+  return [`not ranked, as ${cause}`, run === undefined ? "" : adviceFor(rule, run)![1]];
+}
+
+/** Says what holds for a series that is neither behind the best nor level with it. A lack of CPU time can hide any distance. */
+export const undecidedText = (reasons: readonly (Doubt["reason"] | null | undefined)[]): string =>
+  reasons.some(isLackOfCpu) ? "undecided" : tooClose;
 
 export const doubtText = (doubt: Doubt): string => `${doubt.verdict}; ${doubt.remedy}`;
 

@@ -9,7 +9,7 @@ import { valuesNamed } from "../series/spoken.ts";
 import type { Finding } from "./finding.ts";
 import type { Metric } from "./metrics.ts";
 import { atValues, type Entry, isOrdered, located, type Point, runsAt, shownValue, withPanels } from "./points.ts";
-import { type Contender, exactly, medians, runnersUp, type Standing, valueText, whyUndecided } from "./rank.ts";
+import { type Contender, exactly, medians, reasonsIn, runnersUp, type Standing, valueText } from "./rank.ts";
 import { type Doubt, doubtFor, doubtText } from "./reasons.ts";
 import { boundsOf, capitalized, list, lookEqual, phrase } from "./words.ts";
 
@@ -71,7 +71,7 @@ const isWon = ({ best, behind }: Standing): boolean => best.length > 0 && behind
 
 /** Returns why the runs cannot tell the best series from each other, if they cannot. */
 function doubtAt(standing: Standing): Doubt | null {
-  const [reason] = standing.best.flatMap((one) => whyUndecided(standing, one) ?? []);
+  const [reason] = reasonsIn(standing);
   return standing.doubt ?? (reason === undefined ? null : doubtFor(reason, runsAt([standing.point])));
 }
 

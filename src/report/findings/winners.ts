@@ -1,7 +1,8 @@
 /** Writes a cell of the map of winners, for the table and for the figure. */
 import { isGeneratorLimited } from "../../bench/result/caveats.ts";
 import { tooClose } from "../series/names.ts";
-import { leadIn, type Standing, whyUndecided } from "./rank.ts";
+import { leadIn, reasonsIn, type Standing } from "./rank.ts";
+import { undecidedText } from "./reasons.ts";
 import { list, range } from "./words.ts";
 
 export interface Winners {
@@ -29,7 +30,7 @@ const signs = [
 export function winnersOf(standing: Standing): Winners {
   const { best, behind, doubt } = standing;
   const ratio = leadIn(standing);
-  const tie = best.some((one) => whyUndecided(standing, one)) ? tooClose : "all level";
+  const tie = reasonsIn(standing).length > 0 ? tooClose : "all level";
   const names = best.length > 1 && behind.length === 0 ? tie : list(best.map(({ name }) => name));
   return {
     who: doubt === null ? names || "none" : "",
@@ -45,7 +46,7 @@ const leadText = (ratio: number): string =>
 export const keyOfMap = (all: readonly Standing[]): string[] => [
   ...(all.some((one) => leadIn(one) !== null) ? ["Numbers give the difference from the next best."] : []),
   ...(all.some(({ best, behind }) => best.length > 1 && behind.length > 0)
-    ? [`The protocols in one cell are level, or ${tooClose}.`]
+    ? [`The protocols in one cell are level, or ${undecidedText(all.flatMap(reasonsIn))}.`]
     : []),
   ...signs.flatMap(({ sign, meaning, applies }) => (all.some(applies) ? `${sign} ${meaning}` : [])),
 ];
