@@ -5,7 +5,7 @@ import { withoutRule } from "../../bench/result/warning-rules.ts";
 import { ruleNamed } from "../../bench/result/warnings.ts";
 import { distinct } from "../../sdk/core/lists.ts";
 import { sitesDiffer } from "../series/measures.ts";
-import { limitNames } from "../series/names.ts";
+import { limitKindOf, limitNames } from "../series/names.ts";
 import { namedSeries } from "../series/named-runs.ts";
 import { notesAt, notesOn } from "../series/notes.ts";
 import type { Setting } from "../series/setting.ts";
@@ -70,8 +70,8 @@ function limitOf({ limit, warnings }: RunResult): Limit | null {
 
 /** Says which resource limited the runs. */
 function limitFindings(points: readonly Point[]): Finding[] {
-  const found = limitKinds.flatMap((kind) => {
-    const runs = affected(points, (run) => !hadAccident(run) && limitOf(run)?.by === kind);
+  const found = ([...limitKinds, "syncs"] as const).flatMap((kind) => {
+    const runs = affected(points, (run) => !hadAccident(run) && (limitKindOf(run) ?? limitOf(run)?.by) === kind);
     return runs === null ? [] : [{ kind, ...runs }];
   });
   if (found.length === 0) return [];

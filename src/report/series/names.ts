@@ -29,14 +29,19 @@ export const readNames: Readonly<Record<ReadKind, string>> = {
   snapshot: "snapshot reads",
 };
 
-export const limitNames: Readonly<Record<Limit["by"], string>> = {
+export const limitNames: Readonly<Record<Limit["by"] | "syncs", string>> = {
   generator: "limited by the load generator",
   replica: "limited by a replica's CPU",
   disk: "limited by the disk",
+  syncs: "waiting for the disk's syncs, which more clients would share",
   network: "limited by the network's bandwidth",
   latency: "not saturated",
   unknown: "no clear bottleneck",
 };
+
+/** Results store `disk` for a disk that cannot take more writes, and for syncs, which take as long under any load. */
+export const limitKindOf = ({ limit, environment }: RunResult): keyof typeof limitNames | undefined =>
+  limit?.by === "disk" && environment.durability === "fsync" ? "syncs" : limit?.by;
 
 export const tooClose = "too close to call";
 

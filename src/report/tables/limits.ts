@@ -3,7 +3,7 @@ import { accidentsText, rankable } from "../../bench/result/accidents.ts";
 import { rulesOf } from "../../bench/result/caveats.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import { distinct } from "../../sdk/core/lists.ts";
-import { limitNames } from "../series/names.ts";
+import { limitKindOf, limitNames } from "../series/names.ts";
 import { differInTolerance, toleranceOf } from "../series/tolerance.ts";
 import { type Cell, noCell, plainCell, plainColumn, type Table } from "./table.ts";
 
@@ -32,11 +32,11 @@ export function withLimits(table: Table, warningsAdded: true | "last" = "last"):
 
 /** Runs of one row may have had different limits, and then each is counted. */
 function limitCell(runs: readonly RunResult[]): Cell {
-  const limits = runs.flatMap(({ limit }) => limit?.by ?? []);
+  const limits = runs.flatMap((run) => limitKindOf(run) ?? []);
   const kinds = [...Map.groupBy(limits, (by) => by)];
   if (kinds.length === 0) return noCell;
   const texts = kinds.map(
     ([by, { length }]) => `${limitNames[by]}${length === runs.length ? "" : ` in ${length} of ${runs.length}`}`,
   );
-  return { text: texts.join(", "), values: [kinds.map(([by]) => by).join(" ")] };
+  return { text: texts.join(", "), values: [distinct(runs.flatMap(({ limit }) => limit?.by ?? [])).join(" ")] };
 }

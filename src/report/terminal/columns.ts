@@ -5,7 +5,7 @@ import { alignedPercent } from "../../bench/result/percent.ts";
 import { fastShare, type RunResult } from "../../bench/result/result.ts";
 import { distinct } from "../../sdk/core/lists.ts";
 import { type Measure, sitesDiffer } from "../series/measures.ts";
-import { limitNames, placeIn } from "../series/names.ts";
+import { limitKindOf, limitNames, placeIn } from "../series/names.ts";
 import { medianCell, type ValueOf } from "./medians.ts";
 import { figure, table } from "./table.ts";
 
@@ -57,13 +57,16 @@ export const limitColumn = (runs: Runs): Column => runs.some(({ limit }) => limi
 
 /** Says in words what `limitCell` has as keys. */
 export const limitText = (runs: Runs): string =>
-  distinct(rankable(runs).map(({ limit }) => limitNames[limit?.by ?? "unknown"])).join(", or ");
+  distinct(rankable(runs).map((run) => limitNames[limitKindOf(run) ?? "unknown"])).join(", or ");
 
 /** Explains the words of a table that a reader cannot guess. Scripts read the table itself, so those cannot change. */
 export const keyOfColumns = (runs: Runs): string[] => [
   ...pooledNote(runs),
   ...(rankable(runs).some(({ limit }) => limit?.by === "latency")
     ? [`"${limitTitle} latency" means ${limitNames.latency}: clients only waited for replies`]
+    : []),
+  ...(rankable(runs).some((run) => limitKindOf(run) === "syncs")
+    ? [`"${limitTitle} disk" with fsync means ${limitNames.syncs}`]
     : []),
 ];
 

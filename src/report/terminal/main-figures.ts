@@ -2,6 +2,7 @@
 import { fastPathRemark } from "../../bench/result/fast-path.ts";
 import { latencyOf } from "../../bench/result/metric.ts";
 import { operationMeasures, outageMeasureOf } from "../series/measures.ts";
+import { limitKindOf } from "../series/names.ts";
 import { lines } from "../text.ts";
 import {
   accidentColumn,
@@ -24,7 +25,7 @@ export const listOf = (runs: Runs, cell = marginCell): string => {
     (which) => `${which} ${cell(runs, latencyOf("response", which), figure, " ms")}`,
   );
   const limit = runs.some((run) => run.limit) && limitText(runs);
-  const isIdle = runs.every((run) => run.limit?.by === "latency");
+  const isIdle = runs.every((run) => run.limit?.by === "latency" || (limitKindOf(run) === "syncs" && !run.openLoop));
   const more = isIdle ? `; try ${runs[0]!.openLoop ? "a higher --rate" : "more --clients"}` : "";
   const items = [
     [

@@ -4,6 +4,7 @@
 import { expect, test } from "vitest";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import type { RunResult } from "../../../src/bench/result/result.ts";
+import { briefSummary } from "../../../src/report/terminal/brief.ts";
 import { drawnCluster } from "../../support/drawn-cluster.ts";
 import { flagsOf } from "../../support/flags.ts";
 import { simulatedResult } from "../../support/simulated-result.ts";
@@ -56,4 +57,15 @@ test.each([
   const lan = { replicas: "5", costs: "even", clients: "64", warmup: "120ms", duration: "80ms" };
   const { limit } = await measured(flagsOf({ ...lan, protocol: [protocol], set: [`think=${think}`] }));
   expect(limit?.by).toBe("replica");
+});
+
+test("a run that waits for syncs says that more clients would speed it up, and they do", async () => {
+  const disk = { replicas: "1", durability: "fsync", set: ["diskSync=12ms"], warmup: "100ms", duration: "1s" };
+  const run = await measured(flagsOf({ ...disk, clients: "50" }));
+  expect(run.limit.by).toBe("disk");
+  expect(briefSummary([run])).toMatch(/more clients would share; try more --clients/);
+  expectGain(run, await measured(flagsOf({ ...disk, clients: "100" }))).toBeGreaterThan(1.9);
+  // Without syncs, that limit means a disk which cannot take more writes.
+  const written = { ...run, environment: { ...run.environment, durability: "wal" } };
+  expect(briefSummary([written])).toContain("(limited by the disk)");
 });
