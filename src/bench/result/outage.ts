@@ -2,7 +2,6 @@
 import { isFailure } from "../../cluster/faults/scenario.ts";
 import { detectionTimesOf } from "./failure-detection.ts";
 import { sum } from "../../sdk/core/lists.ts";
-import { longestWait, withAnswersOnly } from "./metric.ts";
 import type { Faults, RunResult } from "./result.ts";
 
 export interface Outage {
@@ -56,22 +55,39 @@ function spansOf({ faults }: Pick<RunResult, "faults">) {
   });
 }
 
+export interface UnservedSite {
+  readonly site: string;
+  /** This is false if the fault had the site's own replica as its target. */
+  readonly healthy: boolean;
+  /** The longest wait of its clients, or their time without a reply if some never got one. */
+  readonly ms: number;
+}
+
 /**
- * A result does not say when a request waited, so the wait must be as long as the longest fault. One request may wait that long
- * only because of its client's timeouts, so its site must also have been without any reply for almost all of that time.
+ * Returns the sites that got no reply while the longest fault lasted. A result does not say when a site was silent, so
+ * its silence must be almost as long as that fault. Its clients may have been idle, so one of their requests must also
+ * have waited for half of that time. Under a light load, the first one comes well after the fault has begun.
  */
-function partialOutage(run: RunResult): Outage | null {
+export function unservedSites(run: RunResult): UnservedSite[] {
   // Of several steps that end together, the last one completes the fault.
   const beginnings = new Map(spansOf(run).flatMap(({ atMs, endMs, isEnd }) => (isEnd ? [] : [[endMs, atMs]])));
-  const faultMs = Math.max(...Array.from(beginnings, ([endMs, atMs]) => endMs - atMs));
-  const sites = run.sites.map((site) => ({
-    ...site,
-    healthy: site.healthy === true && (site.longestStallMs ?? Infinity) >= 0.9 * faultMs,
-  }));
-  const ms = longestWait.of(withAnswersOnly({ ...run, sites })) ?? 0;
+  const faultMs = Math.max(...Array.from(beginnings, ([endMs, atMs]) => Math.min(endMs, run.durationMs) - atMs));
   // A shorter fault may end before a sound failover does.
-  const isLong = faultMs > Math.max(shortestMs, ...detectionTimesOf(run));
-  return isLong && ms >= faultMs ? { ms, recovered: true, isPartial: true } : null;
+  if (faultMs <= Math.max(shortestMs, ...detectionTimesOf(run))) return [];
+  // A site without any reply has no `longestStallMs`. In an older result no site has it, and only the wait can tell.
+  const hasStalls = run.sites.some(({ longestStallMs }) => longestStallMs !== undefined);
+  return run.sites.flatMap(({ site, healthy, longestStallMs, unanswered, latencyMs: { response } }) => {
+    const silentMs = longestStallMs ?? (hasStalls ? run.durationMs : response.max);
+    const ms = unanswered ? silentMs : response.max;
+    const isUnserved = silentMs >= 0.9 * faultMs && ms >= faultMs / 2;
+    return isUnserved && healthy !== undefined ? { site, healthy, ms } : [];
+  });
+}
+
+/** Every protocol may leave the site of a failed replica unserved, so only a healthy site makes an outage. */
+function partialOutage(run: RunResult): Outage | null {
+  const waits = unservedSites(run).flatMap(({ healthy, ms }) => (healthy ? ms : []));
+  return waits.length === 0 ? null : { ms: Math.max(...waits), recovered: true, isPartial: true };
 }
 
 /** Returns the longest silence that covered the second half of a fault or of the time after it, or null if there was none. */

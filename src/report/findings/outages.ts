@@ -1,6 +1,6 @@
 /** Says which series stopped serving, and which did not. */
-import { type Outage, outageIn } from "../../bench/result/outage.ts";
-import { distinct } from "../../sdk/core/lists.ts";
+import { outageIn, unservedSites } from "../../bench/result/outage.ts";
+import type { RunResult } from "../../bench/result/result.ts";
 import type { Note } from "../series/notes.ts";
 import { duration } from "../text.ts";
 import { affected, type Point, runsAt, seriesAt, where, withPanels } from "./points.ts";
@@ -8,20 +8,34 @@ import { hasStopped } from "./rank.ts";
 import type { Sentence } from "./sentences.ts";
 import { list, phrase } from "./words.ts";
 
-function extentOf(outage: Outage | null): string | null {
-  if (outage === null) return null;
-  if (outage.isPartial) return "at least one healthy site while the fault lasted";
-  return outage.recovered ? "until the fault ended" : "until the run ended";
+/** Returns what a run did not serve, and for how long. */
+function lapsesOf(run: RunResult): { readonly what: string; readonly ms: number }[] {
+  const outage = outageIn(run);
+  if (outage !== null && !outage.isPartial)
+    return [{ what: `Stopped serving until the ${outage.recovered ? "fault" : "run"} ended`, ms: outage.ms }];
+  return Array.from(
+    Map.groupBy(unservedSites(run), ({ healthy }) => healthy),
+    ([healthy, own]) => {
+      const sites = `${own.length > 1 ? "sites" : "site"} ${list(own.map(({ site }) => site))}`;
+      const what = healthy
+        ? `Stopped serving the healthy ${sites} while the fault lasted`
+        : `Left the ${sites} unserved while the fault hit ${own.length > 1 ? "their replicas" : "its replica"}`;
+      return { what, ms: Math.max(...own.map(({ ms }) => ms)) };
+    },
+  );
 }
 
 export function outages(points: readonly Point[]): Note[] {
-  const extents = distinct(runsAt(points).flatMap((run) => extentOf(outageIn(run)) ?? []));
-  return extents.map((extent) => {
-    const { runs, locations } = affected(points, (run) => extentOf(outageIn(run)) === extent)!;
-    const longest = duration(Math.max(...runs.map(({ run }) => outageIn(run)!.ms)));
-    const text = `Stopped serving ${extent}, for ${runs.length > 1 ? "up to " : ""}${longest}: ${locations}`;
-    return { level: "doubt", kind: "outage", text };
-  });
+  const all = runsAt(points).flatMap((run) => lapsesOf(run).map((lapse) => ({ ...lapse, run })));
+  return Array.from(
+    Map.groupBy(all, ({ what }) => what),
+    ([what, own]) => {
+      const { locations } = affected(points, (run) => own.some((one) => one.run === run))!;
+      const longest = duration(Math.max(...own.map(({ ms }) => ms)));
+      const text = `${what}, for ${own.length > 1 ? "up to " : ""}${longest}: ${locations}`;
+      return { level: "doubt", kind: "outage", text };
+    },
+  );
 }
 
 /** If some series stopped serving, it matters more who did not than who is the fastest. */

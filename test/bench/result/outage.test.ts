@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
 import { planOf } from "../../../src/bench/plan/plan.ts";
-import { outageIn, standstillsOf } from "../../../src/bench/result/outage.ts";
-import { run } from "../../report/fixture.ts";
+import { outageIn, standstillsOf, unservedSites } from "../../../src/bench/result/outage.ts";
+import { answersOf } from "../../../src/report/terminal/answer.ts";
+import { resultOf, run } from "../../report/fixture.ts";
 import { flagsOf } from "../../support/flags.ts";
 import { simulation } from "../../support/kinds.ts";
 import { simulatedResult } from "../../support/simulated-result.ts";
@@ -135,4 +136,43 @@ test.each([
     return { ...site, healthy: true, longestStallMs, latencyMs };
   });
   expect(outageOf(usual, [1000, 1600], { sites })).toEqual(expected);
+});
+
+/** Returns a run with a fault of four seconds, in which the first site has these figures. */
+const withFirstSite = ({ max = 50, ...figures }) => {
+  const sites = run(0).sites.map((site, at) => {
+    const response = { ...site.latencyMs.response, max: at === 0 ? max : 50 };
+    const latencyMs = { ...site.latencyMs, response };
+    return { ...site, healthy: true, longestStallMs: 50, latencyMs, ...(at === 0 && figures) };
+  });
+  const timeline = { windowMs: 100, completed: Array(100).fill(10) };
+  return run(0, { faults: { events: usual, injected: {}, excluded: {} }, timeline, sites });
+};
+
+test.each([
+  ["whose first request came soon after the fault", { longestStallMs: 4100, max: 3900 }, 3900],
+  ["whose first request came late, under a light load", { longestStallMs: 5000, max: 2500 }, 2500],
+  ["whose requests never got a reply", { longestStallMs: 9000, unanswered: 2 }, 9000],
+  ["whose clients were idle for most of the fault", { longestStallMs: 5000, max: 1500 }, undefined],
+  ["that lost a request, but got other replies", { longestStallMs: 1500, unanswered: 1 }, undefined],
+])("a site %s is unserved for %s ms", (_, figures, ms) =>
+  expect(unservedSites(withFirstSite(figures))).toEqual(ms ? [{ site: "Virginia", healthy: true, ms }] : []),
+);
+
+test.each([true, false])("an unserved site is named, and is an outage only if healthy is %s", (healthy) => {
+  const one = withFirstSite({ longestStallMs: 4100, max: 3900, healthy });
+  expect(outageIn(one) !== null).toBe(healthy);
+  expect(answersOf(resultOf(one))[0].notes[0]).toMatchObject({
+    kind: "outage",
+    text: expect.stringMatching(/site Virginia .* 3\.9 s/),
+  });
+});
+
+test.each(["50", "6"])("a site that a cut link leaves silent is named at %s ops/s", simulation, async (rate) => {
+  const set = ["preVote=true", "checkQuorum=true", "requestTimeout=60s"];
+  const flags = flagsOf({ topology: "even-2ms", replicas: "3", scenario: "chained", rate, clients: "2", set });
+  for (const seed of ["1", "2", "3", "4", "5"]) {
+    const result = await simulatedResult(await planOf({ ...flags, seed }, "."));
+    expect(unservedSites(result), `seed ${seed}`).toMatchObject([{ site: "C", healthy: true }]);
+  }
 });
