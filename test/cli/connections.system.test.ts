@@ -57,6 +57,22 @@ describe.runIf(process.platform === "linux")("on a running cluster", () => {
   });
 });
 
+test.each(["shared", "per-client"])(
+  "a run with %s connections ends if its clients cannot reach the leader",
+  async (kind) => {
+    const { replicas, ...rest } = await clusterOf(4, 1);
+    const file = written(folder, "reachable.yaml", { ...rest, replicas: replicas.slice(0, 3) });
+    // Nothing listens at the fourth address.
+    const ofLoad = written(folder, "unreachable.yaml", { ...rest, replicas: [replicas[3], ...replicas.slice(1, 3)] });
+    const nodes = [...[0, 1, 2].map((id) => new NodeProcess("replica", id, file)), new NodeProcess("load", 0, ofLoad)];
+    onTestFinished(() => Promise.all(nodes.map((node) => node.end("SIGKILL"))));
+    await Promise.all(nodes.map((node) => node.listening()));
+    const flags = `--cluster ${file} --set connections=${kind} --set ask=leader --duration 500ms --no-report`;
+    const { code, stderr } = await runCommand(["run", ...flags.split(" ")], folder);
+    expect([code, stderr]).toEqual([2, expect.stringMatching(/^paxbench: .*connect to node 0 at .*ECONNREFUSED.*\n$/)]);
+  },
+);
+
 sampled(test, [
   "-p raft --set ask=leader --scenario leader-crash --set think=20ms",
   "-p epaxos --rate 300 --set generators=2",

@@ -178,6 +178,9 @@ export class ClientsHost implements NodeRole, LoadHost {
     switch (entered) {
       case phase.prepare:
         this.#connect();
+        // The clients would quietly ask another replica. In a local run, a link may only be late.
+        if (this.#settings.shared !== null && this.#send.connections === undefined)
+          for (const node of new Set(this.#load.askedNodes(false).flat())) this.#runtime.requireLink?.(node);
         return this.#send.connections === undefined
           ? this.#prepare()
           : this.#send.connections.onceConnected(this.#prepare);

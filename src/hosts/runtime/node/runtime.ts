@@ -28,6 +28,8 @@ export interface NodeRuntime {
   readonly scenario?: boolean;
   /** Returns whether the link to the node is up. */
   reaches(node: number): boolean;
+  /** Declines the run if the last attempt to connect to the node has failed. */
+  requireLink?(node: number): void;
   /** Returns whether a fault has cut the link to the node in this direction. */
   isCut?(node: number): boolean;
   /** Returns the queue of frames to a node. `site` is that of the client that sends or receives them. */

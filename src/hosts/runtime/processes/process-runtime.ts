@@ -283,9 +283,15 @@ export class ProcessRuntime implements NodeRuntime, EndpointListener {
   }
 
   missed(node: number, { host, port }: Address, reason: string): void {
-    if (isAbsence(reason) || this.#missed.get(node) === reason) return;
-    this.#missed.set(node, reason);
-    this.logged(`node ${node} at ${host}:${port}: ${reason}`);
+    const failure = `node ${node} at ${host}:${port}: ${reason}`;
+    if (!isAbsence(reason) && this.#missed.get(node) !== failure) this.logged(failure);
+    this.#missed.set(node, failure);
+  }
+
+  requireLink(node: number): void {
+    const failure = this.#missed.get(node);
+    if (failure !== undefined)
+      this.decline(`its clients cannot connect to ${failure}; check that it can reach the node at that address`, node);
   }
 
   logged(line: string): void {
