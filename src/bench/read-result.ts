@@ -82,6 +82,7 @@ const site = z.looseObject({
   unanswered: count.exactOptional(),
   healthy: z.boolean().exactOptional(),
   longestStallMs: count.exactOptional(),
+  stalls: z.array(z.object({ fromMs: count, toMs: count })).exactOptional(),
   floorMs: count.nullable(),
 });
 const sent = z.array(z.looseObject({ replica: count, bytes: count, leads: z.boolean() }));

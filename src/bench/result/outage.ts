@@ -64,25 +64,35 @@ export interface UnservedSite {
 }
 
 /**
- * Returns the sites that got no reply while the longest fault lasted. A result does not say when a site was silent, so
- * its silence must be almost as long as that fault. Its clients may have been idle, so one of their requests must also
- * have waited for half of that time. Under a light load, the first one comes well after the fault has begun.
+ * Returns the sites that got no reply in the second half of a fault. Before that, a failover may still answer the requests
+ * that were under way. The clients may have been idle, so one of their requests must also have waited for that long.
  */
 export function unservedSites(run: RunResult): UnservedSite[] {
   // Of several steps that end together, the last one completes the fault.
   const beginnings = new Map(spansOf(run).flatMap(({ atMs, endMs, isEnd }) => (isEnd ? [] : [[endMs, atMs]])));
-  const faultMs = Math.max(...Array.from(beginnings, ([endMs, atMs]) => Math.min(endMs, run.durationMs) - atMs));
+  const all = Array.from(beginnings, ([endMs, fromMs]) => ({ fromMs, toMs: Math.min(endMs, run.durationMs) }));
   // A shorter fault may end before a sound failover does.
-  if (faultMs <= Math.max(shortestMs, ...detectionTimesOf(run))) return [];
-  // A site without any reply has no `longestStallMs`. In an older result no site has it, and only the wait can tell.
-  const hasStalls = run.sites.some(({ longestStallMs }) => longestStallMs !== undefined);
-  return run.sites.flatMap(({ site, healthy, longestStallMs, unanswered, latencyMs: { response } }) => {
-    const silentMs = longestStallMs ?? (hasStalls ? run.durationMs : response.max);
-    const ms = unanswered ? silentMs : response.max;
-    const isUnserved = silentMs >= 0.9 * faultMs && ms >= faultMs / 2;
+  const faults = all.filter((fault) => lengthOf(fault) > Math.max(shortestMs, ...detectionTimesOf(run)));
+  if (faults.length === 0) return [];
+  return run.sites.flatMap(({ site, healthy, stalls, longestStallMs, unanswered, latencyMs: { response } }) => {
+    const ms = unanswered ? (longestStallMs ?? run.durationMs) : response.max;
+    const isSilent = (fault: Span): boolean =>
+      ms >= lengthOf(fault) / 2 && stalls!.some((stall) => coversSecondHalf(stall, fault));
+    // An older result does not say when a site was silent, so silence and wait must be almost as long as the longest fault.
+    const isUnserved = stalls
+      ? faults.some(isSilent)
+      : Math.min(ms, longestStallMs ?? ms) >= 0.9 * Math.max(...faults.map(lengthOf));
     return isUnserved && healthy !== undefined ? { site, healthy, ms } : [];
   });
 }
+
+type Span = Readonly<Record<"fromMs" | "toMs", number>>;
+
+const lengthOf = ({ fromMs, toMs }: Span): number => toMs - fromMs;
+
+/** In a live run, the clocks of faults and clients differ a little. */
+const coversSecondHalf = (stall: Span, fault: Span): boolean =>
+  stall.fromMs <= fault.toMs - lengthOf(fault) / 2 && stall.toMs >= fault.toMs - lengthOf(fault) / 100;
 
 /** Every protocol may leave the site of a failed replica unserved, so only a healthy site makes an outage. */
 function partialOutage(run: RunResult): Outage | null {

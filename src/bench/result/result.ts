@@ -62,6 +62,8 @@ export interface SiteResult {
   readonly healthy?: boolean;
   /** With a scenario: the longest time without a reply to any of its clients. It is absent if they got none, and in older results. */
   readonly longestStallMs?: number;
+  /** With a scenario: each time of half a second or more without a reply to any of its clients. Absent in older results. */
+  readonly stalls?: readonly { readonly fromMs: number; readonly toMs: number }[];
   /** Commit and execute latency are measured at the site's replica, and response latency at its clients. */
   readonly latencyMs: Latencies;
   readonly sampling?: Sampling;

@@ -178,6 +178,7 @@ const clientsOf = (plan: Plan, outcome: Outcome, timeline: RunResult["timeline"]
       ...(recorder.unanswered.length > 0 && { unanswered: recorder.unanswered[site] ?? 0 }),
       ...(healthy && { healthy: healthy.includes(site) }),
       ...(healthy && recorder.siteStalls.has(site) && { longestStallMs: recorder.siteStalls.get(site)! / 1000 }),
+      ...(healthy && { stalls: stallsAt(site, outcome) }),
     })),
     ...partitionsOf(plan, outcome, { completed, timeline, latencyMs }, perSecond),
     paths: pathsOf(recorder),
@@ -192,6 +193,11 @@ const clientsOf = (plan: Plan, outcome: Outcome, timeline: RunResult["timeline"]
     ...(outcome.explanation && { explanation: outcome.explanation }),
   };
 };
+
+const stallsAt = (site: number, { recorder, measured }: Outcome): NonNullable<SiteResult["stalls"]> =>
+  (recorder.siteStalls.has(site) ? recorder.longSiteStalls : [{ site, from: 0, to: measured }])
+    .filter((stall) => stall.site === site)
+    .map(({ from, to }) => ({ fromMs: from / 1000, toMs: to / 1000 }));
 
 /** Returns what the replicas did, and what became of them. */
 const replicasOf = (plan: Plan, outcome: Outcome) => {

@@ -46,6 +46,15 @@ export interface Counts extends ReadCounts, TransactionCounts {
   longestStall: Micros;
 }
 
+export interface SiteStall {
+  readonly site: number;
+  readonly from: Micros;
+  readonly to: Micros;
+}
+
+/** A site must be silent for this long before it can count as unserved. */
+const longStall: Micros = 500_000;
+
 /** The resolution of the timeline. */
 export const timelineWindow: Micros = 100_000;
 
@@ -90,6 +99,8 @@ export class Recorder {
   readonly stalls: Micros[] = [];
   /** For each site that got a reply, the longest time without one. */
   readonly siteStalls = new Map<number, Micros>();
+  /** Those times of at least `longStall`, counted from the beginning. Only a run with one load generator uses them. */
+  readonly longSiteStalls: SiteStall[] = [];
   /** The windows of `timeline` in which a request was decided, executed or read; see `progressed`. */
   readonly progress = new Set<number>();
   /** A load generator sets this if it is one of several. */
@@ -340,6 +351,7 @@ export class Recorder {
     // A site is served as long as any of its generators gets replies.
     for (const [site, stall] of other.siteStalls)
       this.siteStalls.set(site, Math.min(stall, this.siteStalls.get(site) ?? Infinity));
+    for (const stall of other.longSiteStalls) this.longSiteStalls.push(stall);
     for (const window of other.progress) this.progress.add(window);
     other.unanswered.forEach((requests, site) => this.missed(site, requests));
     other.partitionTimelines.forEach((timeline, at) => addTimeline((this.partitionTimelines[at] ??= []), timeline));
@@ -364,7 +376,14 @@ export class Recorder {
     this.silences &&= noSilences();
     for (const name of Object.keys(this.counts)) this.counts[name as keyof Counts] = 0;
     for (const each of [this.commandSizes, this.timeByCopies, this.progress, this.siteStalls]) each.clear();
-    for (const list of [this.timeline, this.stalls, this.unanswered, this.#lastReplyAtSite, ...this.partitionTimelines])
+    for (const list of [
+      this.timeline,
+      this.stalls,
+      this.longSiteStalls,
+      this.unanswered,
+      this.#lastReplyAtSite,
+      ...this.partitionTimelines,
+    ])
       list?.splice(0);
     for (const latencies of Object.values(this.#latencies).flat()) latencies?.histogram.reset();
   }
@@ -384,6 +403,8 @@ export class Recorder {
     const stall = now - (this.#lastReplyAtSite[site] ?? this.#opened);
     this.#lastReplyAtSite[site] = now;
     if (stall > (this.siteStalls.get(site) ?? -1)) this.siteStalls.set(site, stall);
+    if (stall >= longStall)
+      this.longSiteStalls.push({ site, from: now - this.#opened - stall, to: now - this.#opened });
   }
 
   #answered(now: Micros, requests: number): void {

@@ -1,7 +1,7 @@
 /** Converts a `Recorder` to plain data that can cross threads, and back. */
 import { addBuckets, bucketsOf, type Buckets } from "./histograms.ts";
 import { recordedKinds, type RecordedKind } from "./latency.ts";
-import { Recorder, type Counts } from "./recorder.ts";
+import { Recorder, type Counts, type SiteStall } from "./recorder.ts";
 import type { Silences } from "./silences.ts";
 
 /** Histograms are stored as buckets, because objects with methods cannot be cloned. */
@@ -11,7 +11,8 @@ export interface Recording {
   readonly partitionTimelines: readonly (readonly number[])[];
   readonly stalls: readonly number[];
   readonly silences?: Silences;
-  /** The nodes of earlier versions do not send these three. */
+  /** The nodes of earlier versions do not send these four. */
+  readonly longSiteStalls?: readonly SiteStall[];
   readonly siteStalls?: ReadonlyMap<number, number>;
   readonly unanswered?: readonly number[];
   readonly progress?: readonly number[];
@@ -29,6 +30,7 @@ export const recordingOf = (recorder: Recorder): Recording => ({
   unanswered: recorder.unanswered,
   progress: [...recorder.progress],
   siteStalls: recorder.siteStalls,
+  longSiteStalls: recorder.longSiteStalls,
   commandSizes: recorder.commandSizes,
   timeByCopies: recorder.timeByCopies,
   histograms: recordedKinds.flatMap((kind) =>
@@ -49,6 +51,7 @@ export const recorderOf = ({
   unanswered = [],
   progress = [],
   siteStalls = new Map(),
+  longSiteStalls = [],
   commandSizes,
   timeByCopies,
   histograms,
@@ -61,6 +64,7 @@ export const recorderOf = ({
   recorder.stalls.push(...stalls);
   recorder.silences = silences;
   for (const [site, stall] of siteStalls) recorder.siteStalls.set(site, stall);
+  for (const stall of longSiteStalls) recorder.longSiteStalls.push(stall);
   for (const window of progress) recorder.progress.add(window);
   for (const [requests, commands] of commandSizes) recorder.commandSizes.set(requests, commands);
   for (const [copies, time] of timeByCopies) recorder.timeByCopies.set(copies, time);

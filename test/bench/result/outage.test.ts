@@ -5,7 +5,7 @@ import { answersOf } from "../../../src/report/terminal/answer.ts";
 import { resultOf, run } from "../../report/fixture.ts";
 import { flagsOf } from "../../support/flags.ts";
 import { simulation } from "../../support/kinds.ts";
-import { simulatedResult } from "../../support/simulated-result.ts";
+import { simulatedResult, simulatedResults } from "../../support/simulated-result.ts";
 
 const crash = (atMs) => ({ atMs, fault: { type: "crash", replica: 0 } });
 const restart = (atMs) => ({ atMs, fault: { type: "restart", replica: 0 } });
@@ -149,15 +149,33 @@ const withFirstSite = ({ max = 50, ...figures }) => {
   return run(0, { faults: { events: usual, injected: {}, excluded: {} }, timeline, sites });
 };
 
+const silent = (fromMs, toMs) => ({ longestStallMs: toMs - fromMs, stalls: [{ fromMs, toMs }] });
+
 test.each([
-  ["whose first request came soon after the fault", { longestStallMs: 4100, max: 3900 }, 3900],
-  ["whose first request came late, under a light load", { longestStallMs: 5000, max: 2500 }, 2500],
-  ["whose requests never got a reply", { longestStallMs: 9000, unanswered: 2 }, 9000],
-  ["whose clients were idle for most of the fault", { longestStallMs: 5000, max: 1500 }, undefined],
-  ["that lost a request, but got other replies", { longestStallMs: 1500, unanswered: 1 }, undefined],
+  ["whose first request came soon after the fault", { ...silent(990, 5090), max: 3900 }, 3900],
+  ["whose first request came late, under a light load", { ...silent(200, 5200), max: 2500 }, 2500],
+  ["that got a last reply during the failover", { ...silent(2100, 5010), max: 2900 }, 2900],
+  ["whose requests never got a reply", { ...silent(1000, 10_000), unanswered: 2 }, 9000],
+  ["whose clients were idle for most of the fault", { ...silent(200, 5200), max: 1500 }, undefined],
+  ["that was idle before the fault, and served before its end", { ...silent(0, 4000), max: 2900 }, undefined],
+  ["that lost a request, but got other replies", { ...silent(1000, 2500), unanswered: 1 }, undefined],
+  ["of an older result, with a wait almost as long as the fault", { longestStallMs: 4100, max: 3900 }, 3900],
+  ["of an older result, with a shorter wait", { longestStallMs: 4100, max: 2900 }, undefined],
 ])("a site %s is unserved for %s ms", (_, figures, ms) =>
   expect(unservedSites(withFirstSite(figures))).toEqual(ms ? [{ site: "Virginia", healthy: true, ms }] : []),
 );
+
+test("a site is also unserved if it is silent for the shorter of two faults", () => {
+  const one = withFirstSite({ ...silent(990, 3050), max: 2040 });
+  const events = [crash(1000), restart(3000), crash(4000), restart(9900)];
+  expect(unservedSites({ ...one, faults: { ...one.faults, events } })).toMatchObject([{ site: "Virginia" }]);
+});
+
+test("a slow failover under a light load is no outage", simulation, async () => {
+  const flags = { protocol: ["omnipaxos"], topology: "even-2ms", replicas: "3", rate: "1", clients: "1", repeat: "10" };
+  const results = await simulatedResults(await planOf(flagsOf({ ...flags, scenario: "leader-isolated" }), "."));
+  expect(results.map(outageIn)).toEqual(Array(10).fill(null));
+});
 
 test.each([true, false])("an unserved site is named, and is an outage only if healthy is %s", (healthy) => {
   const one = withFirstSite({ longestStallMs: 4100, max: 3900, healthy });
