@@ -1,5 +1,6 @@
 /** The options of the harness itself that `--set` can change. */
 import { arrivalKinds, type ArrivalKind } from "../../cluster/client/arrivals.ts";
+import type { Ask } from "../../cluster/client/route.ts";
 import { defaultTransactions } from "../../cluster/client/transactions/settings.ts";
 import { maxPacketLoss } from "../../cluster/network/packet-loss.ts";
 import { connectionKinds, type Connections } from "../../hosts/runtime/node/settings.ts";
@@ -28,7 +29,7 @@ export interface HarnessOptions {
   readonly think: number;
   /** In ms. */
   readonly shift: number;
-  readonly ask: "nearest" | "leader";
+  readonly ask: Ask;
   readonly arrivals: ArrivalKind;
   readonly outstanding: number;
   readonly packetLoss: number;
@@ -127,8 +128,8 @@ export const harnessOptions: Options<HarnessOptions> = {
   shift: time(0, 3_600_000, "without --rate: the sites take turns, and the clients of each are active for this long"),
   ask: oneOf(
     "nearest",
-    ["nearest", "leader"],
-    "the replica that clients ask first: the nearest, or the current leader; --set PROTOCOL.ask=VALUE sets it for one protocol",
+    ["nearest", "leader", "own"],
+    'the replica that clients ask first: the nearest, or the current leader. With "own" they ask the nearest, and never switch to another. --set PROTOCOL.ask=VALUE sets it for one protocol',
   ),
   arrivals: oneOf(
     "poisson",

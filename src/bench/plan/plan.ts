@@ -30,6 +30,7 @@ import { refusalOf, refuseFaults, type Refusal } from "./hosts.ts";
 import { transports, type Plan, type RunningCluster, type Transport } from "./planned.ts";
 import { refuseFixedMembers, refuseNoMembers, refuseUnorderedMoves } from "./member-steps.ts";
 import { withPreload } from "./memory.ts";
+import { refuseOwnReplica } from "./own-replica.ts";
 import { refusePacketLoss } from "./packet-loss.ts";
 import { refuseUnpairable } from "./paired.ts";
 import { nodesOf, refuseUnslowable, replicaCpuOf, timeoutScaleFor } from "./replica-cpu.ts";
@@ -256,6 +257,7 @@ const completed = (plan: Plan): Plan => {
   refuseGenerators(plan);
   refusePacketLoss(plan);
   refuseConnections(plan);
+  refuseOwnReplica(plan);
   return allowingFailover(plan);
 };
 

@@ -117,7 +117,12 @@ const ordered = named({
   },
   starved: {
     detail: (run) => (run.loadMoves === true ? null : starvation(run)),
-    advice: ["the clients of one site got hardly any replies", "use --rate to give all sites the same load"],
+    advice: (run) => [
+      "the clients of one site got hardly any replies",
+      hadFaults(run)
+        ? "run without the scenario to see whether its faults caused that"
+        : "use --rate to give all sites the same load",
+    ],
     caveat: "a site was starved, which pooled latencies hide",
   },
   late: {

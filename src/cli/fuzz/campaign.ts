@@ -2,6 +2,7 @@
 import { join } from "node:path";
 import { runDefaults, type RunFlags } from "../../bench/plan/flags.ts";
 import { partitionFlagsOf, requireManager } from "../../bench/plan/partitions.ts";
+import { askOf } from "../../bench/plan/per-protocol.ts";
 import { findLoad, planOf } from "../../bench/plan/plan.ts";
 import type { Plan } from "../../bench/plan/planned.ts";
 import { loadProtocols, namedProtocols, withoutSettingsOf } from "../../bench/plan/protocols.ts";
@@ -181,6 +182,10 @@ const groupPlanOf = async (flags: Completed, kept: KeptCase | null): Promise<Pla
   if (plan.harness.packetLoss > 0)
     throw new UsageError(
       `--set packetLoss=${plan.harness.packetLoss}: fuzz chooses it at random; set it only with run and sweep`,
+    );
+  if (askOf(plan.harness, protocol) === "own")
+    throw new UsageError(
+      "--set ask=own: the clients of fuzz must outlive their replicas; set it only with run and sweep",
     );
   if (flags.duration !== undefined && plan.duration < 2_000_000)
     throw new UsageError(`--duration ${flags.duration}: allowed: a time from 2s on`);

@@ -3,7 +3,6 @@ import {
   hasReplica,
   noReplicas,
   replicaSetOf,
-  sizeOf,
   type Micros,
   type ReplicaId,
   type ReplicaSet,
@@ -13,8 +12,8 @@ import type { Hint } from "../../sdk/core/replies.ts";
 import type { Request } from "../../sdk/core/request.ts";
 import type { Probes } from "./probes.ts";
 
-/** Says which replica a client tries first: the nearest one, or the leader. */
-export type Ask = "nearest" | "leader";
+/** Says which replica a client tries first: the nearest one, or the leader. With `own`, it tries no other than the nearest. */
+export type Ask = "nearest" | "leader" | "own";
 
 /** Returns the replicas that a client may ask. `nearest` has all of them, by their distance. */
 export const askOrder = (nearest: readonly ReplicaId[], witnesses = noReplicas): readonly ReplicaId[] =>
@@ -36,6 +35,7 @@ const failbackTimeouts = 10;
 export class Route {
   /** This lists all replicas, spares included, by their distance. */
   readonly #order: readonly ReplicaId[];
+  readonly #most: number;
   /** This lists those that are members, as far as the client knows, in the order in which they are tried. */
   replicas: readonly ReplicaId[];
   hint: RoutingHint | null = null;
@@ -59,19 +59,18 @@ export class Route {
   /** This says when the hint last got a second chance; see `served`. */
   #hintResumedAt: Micros = -Infinity;
 
-  /** Without `members`, all replicas are members. */
-  constructor(order: readonly ReplicaId[], members?: ReplicaSet, probes: Probes | null = null) {
+  /** Without `members`, all replicas are members. The client tries at most the nearest `most` of them. */
+  constructor(order: readonly ReplicaId[], members?: ReplicaSet, probes: Probes | null = null, most = order.length) {
     this.probes = probes;
     this.#order = order;
+    this.#most = most;
     this.replicas =
-      members === undefined || sizeOf(members) === order.length
-        ? order
-        : order.filter((replica) => hasReplica(members, replica));
+      members === undefined ? order : order.filter((replica) => hasReplica(members, replica)).slice(0, most);
   }
 
   /** Returns a route with the same members and hint, on which no request has failed. */
   copy(sticky = this.sticky): Route {
-    const copy = new Route(this.#order, undefined, this.probes);
+    const copy = new Route(this.#order, undefined, this.probes, this.#most);
     copy.replicas = this.replicas;
     copy.#leader = this.#leader;
     copy.#changes = this.#changes;
@@ -172,7 +171,8 @@ export class Route {
     const leader = this.#leader?.writes;
     this.replicas = this.#order
       .filter((replica) => hasReplica(members, replica))
-      .sort((a, b) => Number(b === leader) - Number(a === leader));
+      .sort((a, b) => Number(b === leader) - Number(a === leader))
+      .slice(0, this.#most);
     this.preferred = 0;
     this.#failedOverAt = null;
   }

@@ -21,6 +21,7 @@ export class Routes {
 
   constructor(plan: LoadPlan, siteOf: (client: number) => number, stickyOf: (client: number) => Sticky) {
     const { groups, layout, ask } = plan;
+    const most = ask === "own" ? 1 : Infinity;
     // The clients of a site share the lists of replicas, to save cache misses.
     const nearest = plan.sites.map((site) => [site, plan.nearest(site)] as const);
     this.probes = groups.map(() => []);
@@ -29,7 +30,7 @@ export class Routes {
       const probes = this.probes[group]!;
       const routeAt = (site: number, order: readonly number[]): Route => {
         if (plan.probes === true && group !== layout.manager) probes[site] = new Probes(target, plan.requestTimeout);
-        const route = new Route(askOrder(layout.nearest(group, order), witnesses), members, probes[site]);
+        const route = new Route(askOrder(layout.nearest(group, order), witnesses), members, probes[site], most);
         if (ask === "leader") route.setHint(leaderHint(initialLeader, -1));
         return route;
       };

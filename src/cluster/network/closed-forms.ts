@@ -9,7 +9,7 @@ export interface Spread {
   readonly replicas: number;
   readonly leader: ReplicaId;
   /** The replica that clients ask first. */
-  readonly ask: "nearest" | "leader";
+  readonly ask: "nearest" | "leader" | "own";
 }
 
 /** A search of placements asks for the same order millions of times. */

@@ -4,9 +4,11 @@ import { planOf } from "../../../src/bench/plan/plan.ts";
 import { runsOf } from "../../../src/bench/plan/planned.ts";
 import { loadProtocols, namedProtocols, withoutSettingsOf } from "../../../src/bench/plan/protocols.ts";
 import { replayOf } from "../../../src/bench/plan/replay.ts";
+import { unservedSites } from "../../../src/bench/result/outage.ts";
 import { warned } from "../../../src/bench/result/warning-rules.ts";
 import { simulation } from "../../support/kinds.ts";
 import { expectUsageError } from "../../support/refusal.ts";
+import { saved } from "../../support/saved.ts";
 import { simulatedResults } from "../../support/simulated-result.ts";
 
 const brief = { transport: "sim", topology: "even-20ms", clients: "1", duration: "200ms", warmup: "200ms" };
@@ -50,3 +52,32 @@ test.each([
   ["raft.ask=all", "ask=all"],
   ["epaxos.ask=leader", "--set epaxos.ask"],
 ])("%s is refused", (setting, subject) => expectUsageError(planWith("raft", [setting]), subject));
+
+const crashForGood = () => saved("name: down\nsteps: [{ at: 500ms, crash: 1 }]", "down.yaml");
+
+test.each([
+  ["nearest", []],
+  ["own", ["B"]],
+])("with ask=%s, a replica that stays down leaves the sites %j unserved", simulation, async (ask, unserved) => {
+  const flags = { replicas: "3", scenario: crashForGood(), duration: "5s" };
+  for (const run of await simulatedResults(await planWith("raft,epaxos,chain", [`ask=${ask}`], flags))) {
+    expect(unservedSites(run).map(({ site }) => site)).toEqual(unserved);
+    expect(run.violations).toEqual([]);
+    expect(run.sites[0].longestStallMs).toBeLessThan(1000);
+  }
+});
+
+test("with ask=own, only a leader serves the sites that reach no majority", simulation, async () => {
+  const flags = { scenario: "quorum-loss", duration: "10s" };
+  const runs = await simulatedResults(await planWith("omnipaxos,epaxos", ["ask=own"], flags));
+  expect(runs.map((run) => unservedSites(run).length)).toEqual([0, 4]);
+  for (const { checks } of runs) expect(checks).toMatchObject({ linearizable: true, converged: true, durable: true });
+});
+
+test.each([
+  ["swiftpaxos", {}],
+  ["raft", { partitions: "2" }],
+  ["raft", { scenario: "replace-one", topology: "lan", replicas: "5", spares: "1", duration: "3s" }],
+])("ask=own is refused for %s with %j", (protocol, flags) =>
+  expectUsageError(planWith(protocol, ["ask=own"], flags), "--set ask=own"),
+);
