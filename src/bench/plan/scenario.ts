@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { z } from "zod";
 import { UsageError } from "../../sdk/core/errors.ts";
-import type { Micros, ReplicaId } from "../../sdk/core/ids.ts";
+import { millisecond, second, type Micros, type ReplicaId } from "../../sdk/core/ids.ts";
 import { inputLimits } from "../../sdk/core/limits.ts";
 import { parseDuration, share as shareOption } from "../../sdk/core/option.ts";
 import { spelled } from "../../sdk/core/spelling.ts";
@@ -18,9 +18,15 @@ import { kinds, kindsThat, type Kind } from "../../cluster/faults/kinds.ts";
 
 export const scenarioNames = (): string[] => [...builtIn("scenarios").keys()];
 
-/** Returns the one-line summary of a built-in scenario, without validating its steps. */
-export const scenarioSummary = (name: string): string =>
-  readShaped(builtIn("scenarios").get(name)!, z.looseObject({ summary: z.string().default("") })).summary;
+/** Returns the one-line summary of a built-in scenario, and the end of its fault if that comes within `durationMs`. */
+export function scenarioSummary(name: string, durationMs = Infinity): string {
+  const shape = z.looseObject({ summary: z.string(), steps: z.array(z.looseObject({ at: z.string() })) });
+  const { summary, steps } = readShaped(builtIn("scenarios").get(name)!, shape);
+  const end = steps.find((step) => "heal" in step || "restart" in step);
+  const at = end && parseDuration(end.at)!;
+  if (at === undefined || at >= durationMs * millisecond) return summary;
+  return `${summary}; ${"heal" in end! ? "this ends" : "it restarts from its journal"} at ${at / second} s`;
+}
 
 const microsOf = (given: unknown, context: z.RefinementCtx): Micros => {
   const micros = parseDuration(typedAs(given));

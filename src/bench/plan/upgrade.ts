@@ -111,7 +111,9 @@ export const askedFor = (plan: Plan): string => {
   );
   // Older plans lack these marks, which change no number.
   const prices = costs && { ...costs, borrowed: undefined, calibrated: undefined };
-  return JSON.stringify([flags.sort(([a], [b]) => (a < b ? -1 : 1)), modules, topology, scenario, prices]);
+  // A later version may describe the same faults in other words.
+  const faults = scenario && { ...scenario, summary: undefined };
+  return JSON.stringify([flags.sort(([a], [b]) => (a < b ? -1 : 1)), modules, topology, faults, prices]);
 };
 
 /** `0.10` asks for the same as `0.1`, which is how versions up to 0.4.0 stored it from a plan file. */

@@ -1,5 +1,5 @@
 name: follower-isolated-4s
-summary: "a follower is cut off from 1 s to 5 s, as long as the leader in leader-isolated; clients still reach it"
+summary: "a follower is cut off at 1 s, for as long as the leader in leader-isolated; clients still reach it"
 # Times count from the end of the warm-up.
 steps:
   - { at: 1s, isolate: follower }

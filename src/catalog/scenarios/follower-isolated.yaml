@@ -1,5 +1,5 @@
 name: follower-isolated
-summary: "a follower is cut off from all others, both ways, from 1 s to 11 s; clients still reach it"
+summary: "a follower is cut off from all others, both ways, at 1 s; clients still reach it"
 # Times count from the end of the warm-up.
 steps:
   - { at: 1s, isolate: follower }

@@ -1,5 +1,5 @@
 name: follower-lies
-summary: "from 1 s to 11 s a follower gives clients wrong results, and corrupts a tenth of its messages"
+summary: "from 1 s on, a follower gives clients wrong results, and corrupts a tenth of its messages"
 # Times count from the end of the warm-up.
 steps:
   - { at: 1s, lie: follower }

@@ -1,5 +1,5 @@
 name: leader-isolated
-summary: "the leader is cut off from all others, both ways, from 1 s to 5 s; clients still reach it"
+summary: "the leader is cut off from all others, both ways, at 1 s; clients still reach it"
 # Times count from the end of the warm-up.
 steps:
   - { at: 1s, isolate: leader }

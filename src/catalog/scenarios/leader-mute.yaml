@@ -1,5 +1,5 @@
 name: leader-mute
-summary: "from 1 s to 31 s the leader cannot send, but still receives"
+summary: "from 1 s on, the leader cannot send, but still receives"
 # Times count from the end of the warm-up.
 steps:
   - { at: 1s, cut: [leader, all] }

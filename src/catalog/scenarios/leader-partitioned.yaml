@@ -1,5 +1,5 @@
 name: leader-partitioned
-summary: "the leader and one follower are cut off from the rest from 1 s to 5 s; they are a minority of five replicas"
+summary: "the leader and one follower are cut off from the rest at 1 s; they are a minority of five replicas"
 # Times count from the end of the warm-up.
 steps:
   - { at: 1s, partition: [[leader, follower1]] }

@@ -1,5 +1,5 @@
 name: leader-slow-clock
-summary: "from 1 s to 7 s the leader is cut off and its clock runs ten times too slowly, so it trusts an expired lease"
+summary: "from 1 s on, the leader is cut off and its clock runs ten times too slowly, so it trusts an expired lease"
 # Times count from the end of the warm-up.
 steps:
   - { at: 1s, clock: { replica: leader, rate: 0.1 } }

@@ -1,5 +1,5 @@
 name: manager-crash
-summary: "the manager's leader crashes at 1 s, just before range 1 is to move, and restarts at 5 s; needs --partitions"
+summary: "needs --partitions; the manager's leader crashes at 1 s, just before range 1 is to move"
 needs: { partitions: 2 }
 # Times count from the end of the warm-up. Clients that have a map do not need the manager, so only a move shows the crash.
 steps:

@@ -1,5 +1,5 @@
 name: message-reordering
-summary: "for the first 30 s, 10 % of the messages between replicas are overtaken by later ones"
+summary: "10 % of the messages between replicas are overtaken by later ones"
 # Times count from the end of the warm-up.
 steps:
   - { at: 0s, reorder: { from: all, to: all, share: 0.1 } }

@@ -9,9 +9,11 @@ const mostSteps = 6;
 
 /** A result does not store the summary of a user's scenario, so the faults of its first run describe it. */
 export const scenarioLines = (runs: readonly RunResult[]): [name: string, line: string][] =>
-  [...Map.groupBy(runs, ({ scenario }) => scenario)].flatMap(([name, [first]]) => {
+  [...Map.groupBy(runs, ({ scenario }) => scenario)].flatMap(([name, own]) => {
+    const [first] = own;
     if (!name) return [];
-    if (first!.steps === undefined && scenarioNames().includes(name)) return [[name, scenarioSummary(name)]];
+    if (first!.steps === undefined && scenarioNames().includes(name))
+      return [[name, scenarioSummary(name, Math.max(...own.map(({ durationMs }) => durationMs)))]];
     if (name.startsWith(downPrefix)) return [[name, regionDown(name.slice(downPrefix.length), []).summary!]];
     const steps = (first!.faults?.events ?? []).map(
       ({ atMs, fault }) => `at ${duration(atMs)} ${faultInWords(fault, (replica) => `replica ${replica}`)}`,

@@ -151,6 +151,15 @@ describe("the built-in ones", () => {
     expect(steps.at(-1)!.fault.type).toMatch(last);
   });
 
+  test.each([
+    ["leader-deaf", 31_001, "still send; this ends at 31 s"],
+    ["leader-deaf", 16_000, "still send"],
+    ["follower-crash", 10_000, "at 1 s; it restarts from its journal at 5 s"],
+    ["follower-crash", 5000, "at 1 s"],
+  ])("the summary of %s for a run of %i ms ends in %j", (name, durationMs, end) =>
+    expect(scenarioSummary(name, durationMs).slice(-end.length)).toBe(end),
+  );
+
   test("that need five replicas say so to three", () => {
     expect(() => loadScenario("ring", sites)).toThrow(
       /ring\.yaml:\d+:\d+: steps\.0\.only\.\d\.\d: no replica "follower3": allowed: /,
