@@ -81,7 +81,10 @@ function checkStanding(standing: Standing, measure: string, claim: Claim): void 
   const point = pointOf(standing.point);
   const best = standing.best.map(({ name }) => name);
   if (standing.doubt !== null)
-    return claim("no winner", standing.doubt.reason === "missing" || (isUnrankable(point) && best.length === 0));
+    return claim(
+      "no winner",
+      standing.doubt.reason === "missing" || ((isUnrankable(point) || hidesOrder(point, measure)) && best.length === 0),
+    );
   const [first, ...rest] = namesAt(point).sort((a, b) => cost(point, a, measure) - cost(point, b, measure));
   claim(
     "best",
@@ -119,7 +122,9 @@ function checkColumn(
   }
   const point = { runs: Map.groupBy(runs.filter(isRanked), ({ title }) => title) };
   const hasRivals = table!.cells.length > 2 && marks.size > 1;
-  if (hasRivals && point.runs.size === marks.size && !isUnrankable(point)) checkMarks(marks, point, measure, claim);
+  const isHidden = hidesOrder(point, measure) && [...marks.values()].every((mark) => mark === "");
+  if (hasRivals && point.runs.size === marks.size && !isUnrankable(point) && !isHidden)
+    checkMarks(marks, point, measure, claim);
   else for (const mark of marks.values()) claim("no mark", mark === "");
   return marks;
 }
@@ -132,13 +137,12 @@ function checkMarks(marks: Marks, point: Point, measure: string, claim: Claim): 
     else if (mark === "~")
       claim(
         "mark ~",
-        name !== first && !isLevel(point, first!, name, measure, "surely") && !isSurelyBehind(point, name, measure),
+        name !== first &&
+          (!isLevel(point, first!, name, measure, "surely") || lacksCpu(point, first!) || lacksCpu(point, name)) &&
+          !isSurelyBehind(point, name, measure),
       );
     else
-      claim(
-        "no mark",
-        namesAt(point).some((other) => isAhead(point, other, name, measure)),
-      );
+      claim("no mark", !lacksCpu(point, name) && namesAt(point).some((other) => isAhead(point, other, name, measure)));
   }
 }
 
@@ -162,6 +166,14 @@ const isNoisy = ({ simulated, sites, limit }: RunResult): boolean =>
   !simulated && (sites[0]!.floorMs === null || Boolean(limit));
 const isUnrankable = (point: Point): boolean =>
   [...point.runs.values()].some((runs) => runs.length === 1 && isNoisy(runs[0]!));
+
+const lacksCpu = (point: Point, name: string): boolean =>
+  point.runs.get(name)!.every(({ limit }) => limit?.by === "generator");
+
+/** Returns true if some series lacked CPU time, and none of the others is surely behind. */
+const hidesOrder = (point: Point, measure: string): boolean =>
+  namesAt(point).some((name) => lacksCpu(point, name)) &&
+  !namesAt(point).some((name) => isSurelyBehind(point, name, measure));
 
 /** `a` is better by at least `share`, and the ranges of their repeats do not overlap. */
 function isAhead(point: Point, a: string, b: string, measure: string, share = 0.05): boolean {
@@ -208,4 +220,5 @@ function isLevel(point: Point, a: string, b: string, measure: string, how: keyof
 }
 
 const isSurelyBehind = (point: Point, name: string, measure: string): boolean =>
+  !lacksCpu(point, name) &&
   namesAt(point).some((other) => other !== name && isSurelyAhead(point, other, name, measure));

@@ -179,7 +179,7 @@ test("a p99 that seems to contradict the mean is named, even if it has too few r
   const [runs] = await inFiveRegions({ conflict: "0.1", repeat: "1" });
   expect(partOf("siteMean.mean", runs).sentences.map(({ text }) => text)).toEqual([
     expect.stringMatching(/^EPaxos has the lower mean latency/),
-    expect.stringMatching(/^However, .* p99 latency: .*too few requests/),
+    expect.stringMatching(/^However, EPaxos seems to have a higher p99 .*324 ms against 127 ms; a longer --duration/),
   ]);
 });
 

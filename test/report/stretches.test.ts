@@ -68,7 +68,9 @@ function pointsIn(text, length) {
 
 /** `ratios` has those of all winners for each point. */
 function checkMargins(text, ratios) {
-  const [, first, last = first, unit] = /, ([\d.]+)(?: to ([\d.]+))? (%|times)/.exec(text);
+  const [, first, risen = first, unit] = /, ([\d.]+)(?: to ([\d.]+))? (%|times)/.exec(text);
+  const [, last = risen] = /, falling to ([\d.]+)/.exec(text) ?? [];
+  expect(Number(risen)).toBeGreaterThanOrEqual(Number(first));
   const margins = ratios.map((own) => own.map((ratio) => (unit === "%" ? 100 * Math.abs(ratio - 1) : ratio)));
   const peaks = [...(text.split(", but ")[1] ?? "").matchAll(/([\d.]+) (?:%|times) at/g)].map(([, value]) => value);
   const stated = [first, last, ...peaks].map(Number);
@@ -82,6 +84,15 @@ function checkMargins(text, ratios) {
 }
 
 const gap = (a, b) => 1 - Math.min(a.value, b.value) / Math.max(a.value, b.value);
+
+/** Returns the letters of the protocols that are clearly better than the first two at some point that has all runs. */
+const aheadOfPair = (table, isMore) =>
+  table.flatMap((column) =>
+    column.flatMap((value, protocol) => {
+      const beats = (rival) => value > rival === isMore && gap({ value }, { value: rival }) >= 0.05;
+      return !column.includes(null) && column.slice(0, 2).every(beats) ? letters[protocol] : [];
+    }),
+  );
 
 /** Returns the kind of the sentence. Each column has a value for each protocol that the sentence may name. */
 function checkSentence(text, columns, isMore) {
@@ -119,6 +130,9 @@ sampled(test, seedGroups(60, 200))(
         column.slice(0, versus?.length).map((value, protocol) => ({ value, letter: letters[protocol] })),
       );
       try {
+        const aboutOthers = texts.at(-1).includes(" than both") ? texts.pop() : "";
+        expect(new Set(lettersIn(aboutOthers))).toEqual(new Set(versus ? aheadOfPair(table, isMore) : []));
+        if (aboutOthers !== "") kinds.add("others");
         const named = texts.slice(0, maxStretches).map((text) => pointsIn(text, table.length));
         // Only a point with missing runs is skipped, and the answer says so if it leaves any point out.
         const decided = [...columns.keys()].filter((at) => columns[at].every(({ value }) => value !== null));
@@ -143,6 +157,6 @@ sampled(test, seedGroups(60, 200))(
         });
       }
     }
-    expect(kinds).toEqual(new Set(["cut", "level", "missing", "peak", "tie", "win"]));
+    expect(kinds).toEqual(new Set(["cut", "level", "missing", "others", "peak", "tie", "win"]));
   },
 );

@@ -48,7 +48,15 @@ test.each([
 
 test("labels have the unit, except in JSON and CSV", () => {
   expect([valueText("jitter", 500), valueText("jitter", "1ms"), valueText("batch", 5)]).toEqual(["500 µs", "1ms", "5"]);
-  expect([panelName({ diskSync: 15 }), panelName({ diskSync: 15 }, true)]).toEqual(["diskSync 15 µs", "diskSync 15"]);
+  expect([panelName({ jitter: 15 }), panelName({ jitter: 15 }, true)]).toEqual(["jitter 15 µs", "jitter 15"]);
+  expect([panelName({ diskSync: 15 }), panelName({ diskSync: 15 }, true)]).toEqual([
+    "diskSync 0.015 ms",
+    "diskSync 15",
+  ]);
+  expect(valueNamed("diskSync", 1000)).toBe("syncs of 1 ms");
+  expect(numericAxis("diskSync", [100, 10_000], [])).toMatchObject({
+    axis: { title: "time of a sync (ms), log scale", labelExpr: expect.stringContaining("datum.value / 1000") },
+  });
   expect(withoutUnits(panelName({ diskSync: 15, think: "1 ms" }))).toBe("diskSync 15, think 1 ms");
   expect(JSON.stringify(numericAxis("jitter", [0, 500], []))).toContain("jitter (µs)");
   expect([7, "7ms"].map((value) => valueNamed("epsilon", value).split(" of ")[1])).toEqual(["7 ms", "7ms"]);

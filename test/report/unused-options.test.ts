@@ -2,15 +2,17 @@
 import { expect, test } from "vitest";
 import { planOf } from "../../src/bench/plan/plan.ts";
 import { withUnusedOptions } from "../../src/bench/plan/unused-options.ts";
+import { compareResults } from "../../src/bench/result/comparison.ts";
 import { rank } from "../../src/extras/studies/rank/rank.ts";
 import { rankSummary } from "../../src/extras/studies/rank/summary.ts";
 import { subtitleOf } from "../../src/report/series/subtitle.ts";
 import { answerOfRun, answerScreen, answersOf } from "../../src/report/terminal/answer.ts";
 import { briefSummary } from "../../src/report/terminal/brief.ts";
+import { comparisonSummary } from "../../src/report/terminal/comparison-summary.ts";
 import { flagsOf } from "../support/flags.ts";
 import { simulation } from "../support/kinds.ts";
 import { simulatedResult } from "../support/simulated-result.ts";
-import { decidedBy, resultOf, run, sectionsOf, sourceOf, stretchesIn, textsIn } from "./fixture.ts";
+import { decidedBy, resultOf, run, sectionsOf, sourceOf, stretchesIn, textsIn, verdictsIn } from "./fixture.ts";
 
 const note = /option diskSync had no effect, because it needs --transport sim and --durability fsync/;
 const unwrapped = (text) => text.replaceAll(/\s+/g, " ");
@@ -61,9 +63,23 @@ test("another varied key takes the place of the option", () => {
 
 test("a sweep in which only some points sync has the option's values only for those", () => {
   const [answer] = answersOf(sweepOver(...crossed("durability", ["none", "fsync"])));
-  expect(stretchesIn(answer)).toEqual(["A at unused", "A at 100 900"]);
-  expect(textsIn(answer)[0]).not.toMatch(/µs/);
+  expect(stretchesIn(answer)).toEqual(["A at 100", "A at 100 900"]);
+  expect(textsIn(answer)[0]).not.toMatch(/sync/);
   expect(answer.notes[0].text).toMatch(/had no effect.* at durability=none$/);
+});
+
+test("the settings of a single protocol are ranked, although only one of them uses the option", () => {
+  const { runs } = sweepOver(...crossed("durability", ["none", "fsync"]));
+  const own = runs.filter(({ protocol }) => protocol === runs[0].protocol);
+  expect(verdictsIn(answersOf(decidedBy("siteMean.mean", own))[0])).toEqual([{ best: expect.any(String) }]);
+});
+
+test("two results that differ only in the option do not pass it off as their difference", () => {
+  const [a, b] = [100, 900].map((diskSync) =>
+    run(0, { options: { diskSync }, nonDefault: { diskSync }, unusedOptions: ["diskSync"] }),
+  );
+  expect(textsIn(answersOf(resultOf(a, b))[0])[0]).toContain("diskSync=100 (unused)");
+  expect(comparisonSummary(compareResults([a], [b]), [a], [b])).not.toContain("differ:");
 });
 
 test.each([

@@ -286,3 +286,21 @@ test.each([
       .map((row) => row[1]),
   ).toEqual(cells);
 });
+
+test.each([
+  ["beside another protocol", "fsync", "durable", 1, 1],
+  ["with the paper's rule", "fsync", "told", 1, 0],
+  ["without syncs", "wal", "durable", 1, 0],
+  ["alone", "fsync", "durable", 0, 0],
+])(
+  "a protocol with the option fastCommit %s has the right notes on its second sync",
+  (_, durability, fastCommit, others, count) => {
+    const runs = [run(0, { options: { fastCommit } }), run(1)].slice(0, 1 + others);
+    const [{ notes }] = answersOf(
+      resultOf(...runs.map((one) => ({ ...one, environment: { ...one.environment, durability } }))),
+    );
+    expect(notes.filter(({ text }) => /Protocol A, .* syncs twice.*--set fastCommit=told/.test(text))).toHaveLength(
+      count,
+    );
+  },
+);

@@ -4,7 +4,7 @@ import { settingName, withoutOwner } from "../../sdk/core/setting.ts";
 import type { RunResult } from "../result/result.ts";
 import { needsOf } from "./harness-options.ts";
 import type { Plan } from "./planned.ts";
-import { reachesHarness } from "./precedence.ts";
+import { harnessName, reachesHarness } from "./precedence.ts";
 
 /** Returns the options that were set for the harness alone. A setting that also reaches a plug-in has its effect there. */
 export function harnessOptionsIn({ typed, protocols, workload }: Plan): string[] {
@@ -19,8 +19,10 @@ export function harnessOptionsIn({ typed, protocols, workload }: Plan): string[]
 export const unusedAmong = (names: readonly string[], simulated: boolean, durability: string): string[] =>
   names.filter((name) => needsOf(name)?.areMet({ simulated, durability }) === false);
 
-export const unusedOptionsOf = (plan: Plan): string[] =>
-  unusedAmong(harnessOptionsIn(plan), plan.transport === "sim", plan.durability);
+export function unusedOptionsOf(plan: Plan): Pick<RunResult, "unusedOptions"> {
+  const unusedOptions = unusedAmong(harnessOptionsIn(plan), plan.transport === "sim", plan.durability);
+  return unusedOptions.length === 0 ? {} : { unusedOptions };
+}
 
 /**
  * Adds `unusedOptions` to the runs of a result of 1.2.0 or earlier. Such a result does not say whether a plug-in had
@@ -34,3 +36,10 @@ export function withUnusedOptions(runs: readonly RunResult[]): readonly RunResul
     return unusedOptions.length === 0 ? run : { unusedOptions, ...run };
   });
 }
+
+/** `key` is one of `nonDefault` or `varied`. Beside the harness' qualified name, the plain one is that of a plug-in. */
+export const isUnused = ({ unusedOptions = [], nonDefault = {} }: RunResult, key: string): boolean =>
+  unusedOptions.some((name) => {
+    const qualified = `${harnessName}.${name}`;
+    return key === qualified || (key === name && !Object.hasOwn(nonDefault, qualified));
+  });

@@ -36,7 +36,7 @@ type Values = Readonly<Record<string, OptionValue>>;
 export const termsOf = (plan: Plan, run: PlannedRun, { recorder, replicasReported }: Outcome): Terms => ({
   nonDefault: nonDefaultOf(plan, run.protocol),
   ...automaticOptionsOf(plan, run.protocol),
-  ...(unusedOptionsOf(plan).length > 0 && { unusedOptions: unusedOptionsOf(plan) }),
+  ...unusedOptionsOf(plan),
   toleratedFailures: run.protocol.toleratedFailures ?? null,
   ...(run.protocol.multicast && { multicast: true }),
   ...(run.protocol.commutative &&

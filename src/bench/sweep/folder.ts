@@ -8,6 +8,7 @@ import { join, resolve } from "node:path";
 import { UsageError } from "../../sdk/core/errors.ts";
 import { inputLimits } from "../../sdk/core/limits.ts";
 import { shardSuffix } from "../../sdk/text/shard.ts";
+import { unusedOptionsOf } from "../plan/unused-options.ts";
 import { askedFor, upgraded } from "../plan/upgrade.ts";
 import { needsRepeat } from "../result/accidents.ts";
 import { environmentNow } from "../result/environment.ts";
@@ -37,9 +38,13 @@ export class SweepFolder {
     this.results = results;
     this.plan = plan;
     this.jobs = sweepJobs(plan);
-    for (const { index } of this.jobs) {
-      const file = join(results.path, fileOf(index));
-      if (existsSync(file)) this.kept.set(index, results.take(index, unsealed(file) as KeptRun));
+    for (const job of this.jobs) {
+      const file = join(results.path, fileOf(job.index));
+      if (!existsSync(file)) continue;
+      const run = unsealed(file) as KeptRun;
+      // The runs of 1.2.0 and earlier do not name their unused options.
+      const result = { ...run.result, ...unusedOptionsOf(job.plan) };
+      this.kept.set(job.index, results.take(job.index, { ...run, result }));
     }
     const cores = usableCores();
     const missing = new Set(this.missing);

@@ -1,6 +1,6 @@
 /** Builds the Vega expressions for the tooltips of a figure's marks. */
 import type { Setting } from "../series/setting.ts";
-import { isInPercent, titleOf } from "../series/sweep-points.ts";
+import { isInPercent, isSync, titleOf } from "../series/sweep-points.ts";
 
 /** Returns a tooltip with the mark's position on the first line and its value on the second. */
 export function hover(position: string, value: string) {
@@ -28,6 +28,10 @@ export function spreadText(median: string, low: string, high: string, unit: stri
 /** Formats the position of a sweep's point: the varied value, and the panel. */
 export function sweptPosition(key: string, { runs }: Setting, field = "x"): string {
   const value = `datum[${words(field)}]`;
-  const text = isInPercent(key) ? `format(100 * ${value}, '.6~r') + ' %'` : value;
+  const text = isInPercent(key)
+    ? `format(100 * ${value}, '.6~r') + ' %'`
+    : isSync(key)
+      ? `${value} / 1000 + ' ms'`
+      : value;
   return `${words(`${titleOf(key, runs)} `)} + ${text} + (datum.panel ? ', ' + datum.panel : '')`;
 }

@@ -1,6 +1,6 @@
 /** Chooses the scales and ticks of the figures' numeric axes. */
 import type { RunResult } from "../../bench/result/result.ts";
-import { isInPercent, titleOf, unitIn } from "../series/sweep-points.ts";
+import { isInPercent, isSync, titleOf, unitIn } from "../series/sweep-points.ts";
 import { timeNamed } from "../series/times.ts";
 
 /** Above this ratio of largest to smallest value, a linear axis would squeeze the small values into its origin. */
@@ -107,6 +107,8 @@ export function axisOver(field: string, title: string, range: Range, format = ",
   };
 }
 
+const isTime = (key: string, runs: readonly RunResult[]): boolean => timeNamed(key, runs) !== null || isSync(key);
+
 /** Returns the scale of the varied key's axis. `xs` must be ascending. */
 export function scaleOf(
   key: string,
@@ -115,7 +117,7 @@ export function scaleOf(
 ): "linear" | "logarithmic" | "square-root" {
   const [low, high] = [xs[0]!, xs.at(-1)!];
   // Latency is proportional to most times, which only shows if both axes have the same kind of scale.
-  const wide = timeNamed(key, runs) === null ? doublingFrom : logarithmicFrom;
+  const wide = isTime(key, runs) ? logarithmicFrom : doublingFrom;
   if (!isInPercent(key)) return low > 0 && high / low >= wide ? "logarithmic" : "linear";
   // A square root gives low rates room and, unlike a logarithm, has a place for zero.
   return xs[1]! - low < (high - low) / crowdedFrom && xs[1]! < high / 2 ? "square-root" : "linear";
@@ -123,7 +125,7 @@ export function scaleOf(
 
 /** Returns the ratio above which an axis of values over this key is logarithmic. Over a time, it follows the key's axis. */
 export function logarithmicOver(key: string, xs: readonly number[], runs: readonly RunResult[]): number {
-  if (timeNamed(key, runs) === null) return logarithmicFrom;
+  if (!isTime(key, runs)) return logarithmicFrom;
   return scaleOf(key, xs, runs) === "logarithmic" ? 0 : Infinity;
 }
 
@@ -147,10 +149,10 @@ export function numericAxis(key: string, xs: readonly number[], runs: readonly R
   const [doubling, crowded] = [scaleOf(key, xs, runs) === "logarithmic", scaleOf(key, xs, runs) === "square-root"];
   const axis = {
     title: keyTitle(key, runs) + (doubling ? ", log scale" : crowded ? ", square-root scale" : ""),
-    labelExpr: labelled(isInPercent(key) ? ".6~%" : ",~r"),
+    labelExpr: labelled(isInPercent(key) ? ".6~%" : ",~r", isSync(key) ? "datum.value / 1000" : undefined),
     labelOverlap: "greedy" as const,
     labelSeparation: 4,
-    ...(xs.length <= 12 && (doubling || timeNamed(key, runs) === null) ? { values: [...xs] } : { tickCount: 5 }),
+    ...(xs.length <= 12 && (doubling || !isTime(key, runs)) ? { values: [...xs] } : { tickCount: 5 }),
   };
   const scale = doubling
     ? { type: "log" as const, base: 2 }
@@ -164,8 +166,8 @@ export function numericAxis(key: string, xs: readonly number[], runs: readonly R
 }
 
 /** Prints every digit of a tick. Vega's own format rounds to the step between ticks, and turns 0.75 into 0.8. The title has any % sign. */
-export function labelled(format: string): string {
-  return `replace(format(datum.value, '${format}'), '%', '')`;
+export function labelled(format: string, value = "datum.value"): string {
+  return `replace(format(${value}, '${format}'), '%', '')`;
 }
 
 /** Returns ticks in steps of 1, 2 or 5 times a power of ten that enclose `low` and `high`. */

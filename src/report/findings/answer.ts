@@ -15,6 +15,7 @@ import { type Capacities, capacityAnswer } from "./capacity.ts";
 import { type Metric, metricFor, metricIn, percentiles, tailOf, throughput } from "./metrics.ts";
 import { outages, survivors } from "./outages.ts";
 import {
+  appliedPoints,
   byPanel,
   byValue,
   type Entry,
@@ -26,9 +27,9 @@ import {
   withoutBaselines,
 } from "./points.ts";
 import { questionFor, titleFor } from "./question.ts";
-import { contenders, doubtOf, hasSingleLiveRuns, hasStopped, type Standing, standings } from "./rank.ts";
+import { contenders, doubtOf, hasSingleLiveRuns, type Standing, standings } from "./rank.ts";
 import { type Doubt, doubtText } from "./reasons.ts";
-import { aboutSingleRuns, aboutStretches, aboutTail, aboutWait, type Sentence } from "./sentences.ts";
+import { aboutOthers, aboutSingleRuns, aboutStretches, aboutTail, aboutWait, type Sentence } from "./sentences.ts";
 import { list } from "./words.ts";
 
 /** One table of an answer, and what is said about it. */
@@ -64,10 +65,13 @@ export interface Answer {
 /** Up to this many panels get a table each. */
 const maxPanels = 3;
 
-const meaningOfWait: Note = {
-  level: "remark",
-  text: "The wait is the highest latency of any request at a healthy site, which is one whose replica was not the target of the fault.",
-};
+function meaningOfWait({ runs }: Setting): Note {
+  const text =
+    "The wait is the highest latency of any request at a healthy site, which is one whose replica was not the target of the fault.";
+  const allSwitch = runs.every(({ external, options }) => !external && options["ask"] !== "own");
+  const clients = "Clients reach every replica and switch between them, unless --set ask=own keeps each at one.";
+  return { level: "remark", text: allSwitch ? `${text} ${clients}` : text };
+}
 
 export const sentencesIn = ({ parts }: Pick<Answer, "parts">): Sentence[] =>
   parts.flatMap(({ sentences }) => sentences);
@@ -93,7 +97,7 @@ export function answerTo(asked: Asked, given: Setting, varied: string | null): A
   const addsRate = key === "clients" && !isAboutRates && !isMap && setting.runs.every(({ openLoop }) => !openLoop);
   const areSingle = ranked.every((one) => hasSingleLiveRuns(one) && one.doubt!.reason === "singleRun");
   const sentencesAbout = (panel: readonly Point[]): Sentence[] => {
-    if (!areSingle) return sentencesOn(metric, panel, points, asked.versus);
+    if (!areSingle) return sentencesOn(metric, appliedPoints(panel), points, asked.versus);
     return panel.includes(points.at(-1)!) ? aboutSingleRuns(metric, ranked.at(-1)!) : [];
   };
   const partsOf = (): Part[] => {
@@ -120,7 +124,7 @@ export function answerTo(asked: Asked, given: Setting, varied: string | null): A
       ...outages(all),
       ...(capacity?.alerts ?? []),
       ...(isReplaced ? [{ level: "doubt", text: replaced } as const] : []),
-      ...(metric.measure === waitMeasure ? [meaningOfWait] : []),
+      ...(metric.measure === waitMeasure ? [meaningOfWait(setting)] : []),
       ...notesAt(notes, "assumption", "doubt", "remark"),
       ...(key === null ? otherDoubts(all[0]!, sentencesIn({ parts })) : []),
     ],
@@ -163,14 +167,13 @@ function tableOf(
   return answerTable(metric, standingsAt(metric, typed.length > 0 ? typed : panel, all), said);
 }
 
-/** Returns the sentences on one `panel` among `all` points. `versus` limits them to a pair of protocols. */
+/** Returns the sentences on one `panel` among `all` points. `versus` limits them to a pair of protocols, and those that beat both. */
 export function sentencesOn(
   metric: Metric,
   panel: readonly Point[],
   all = panel,
   versus: readonly string[] = [],
 ): Sentence[] {
-  if (panel.some(({ entries }) => entries.some(hasStopped))) return survivors(withoutBaselines(panel));
   const isInPair = ({ runs }: Entry): boolean => versus.includes(runs[0]!.protocol);
   const inPair = (points: readonly Point[]): Point[] =>
     points.map((point) => ({ ...point, entries: point.entries.filter(isInPair) }));
@@ -185,9 +188,11 @@ export function sentencesOn(
   const winners = axis.map(({ point, best }) => ({ ...point, entries: best.slice(0, 1) }));
   const ofValues = isChoice ? standings(metric.measure, bySetting(winners)) : [];
   return [
+    ...survivors(withoutBaselines(panel)),
     ...aboutStretches(metric, axis),
     ...(ofValues[0]?.behind[0] ? aboutStretches(metric, ofValues) : []),
     ...(p99 === undefined ? [] : aboutTail(p99, axisOf(p99), axis)),
+    ...(isLimited ? aboutOthers(metric, standingsAt(metric, panel, all), isInPair) : []),
   ];
 }
 

@@ -103,20 +103,22 @@ function compared(all: readonly Capacity[]): string {
   const apart = known.filter(({ lead }) => lead.kind === "ahead" || lead.kind === "behind");
   const level = known.filter(({ lead }) => lead.kind === "level");
   const open = known.filter(({ lead }) => lead.kind === "undecided");
-  const reasons = distinct(open.map(({ lead }) => lead.reason!));
   const runs = all.flatMap((one) => one.runs);
-  const why = reasons.flatMap((reason) => {
-    const doubt = doubtFor(reason, runs);
-    return isLackOfCpu(reason) ? doubtText(doubt) : reason === "singleRun" ? doubt.verdict : [];
-  });
+  const whyOpen = ({ lead: { reason } }: Capacity): string => {
+    const doubt = doubtFor(reason!, runs);
+    return isLackOfCpu(reason) ? ` (${doubtText(doubt)})` : reason === "singleRun" ? ` (${doubt.verdict})` : "";
+  };
   const parts = [
     ...apart.map(
       (one, index) =>
         `${one.name} has ${estimateOf(one)} times${index === 0 ? ` the capacity of ${reference.name}` : ""}`,
     ),
     level[0] && `${namesOf(level)} ${level.length > 1 ? "are" : "is"} level with ${reference.name}`,
-    open[0] &&
-      `${namesOf(open)} ${open.length > 1 ? "are" : "is"} ${undecidedText(reasons)} against ${reference.name}${why[0] ? ` (${why.join("; ")})` : ""}`,
+    ...Array.from(
+      Map.groupBy(open, whyOpen),
+      ([why, own]) =>
+        `${namesOf(own)} ${own.length > 1 ? "are" : "is"} ${undecidedText([own[0]!.lead.reason])} against ${reference.name}${why}`,
+    ),
   ];
   const ratios = parts.filter(Boolean);
   const rest = [...unknown, ...(ratios.length === 0 ? [reference] : [])].sort((a, b) => b.opsPerSec - a.opsPerSec);

@@ -18,7 +18,7 @@ function lapsesOf(run: RunResult): { readonly what: string; readonly ms: number 
     ([healthy, own]) => {
       const sites = `${own.length > 1 ? "sites" : "site"} ${list(own.map(({ site }) => site))}`;
       const what = healthy
-        ? `Stopped serving the healthy ${sites} while the fault lasted`
+        ? `Stopped serving the healthy ${sites} until the fault ended`
         : `Left the ${sites} unserved while the fault hit ${own.length > 1 ? "their replicas" : "its replica"}`;
       return { what, ms: Math.max(...own.map(({ ms }) => ms)) };
     },
@@ -38,12 +38,12 @@ export function outages(points: readonly Point[]): Note[] {
   );
 }
 
-/** If some series stopped serving, it matters more who did not than who is the fastest. */
+/** If some series stopped serving, it matters first of all who did not. */
 export function survivors(points: readonly Point[]): Sentence[] {
   const all = seriesAt(points);
   const names = all.flatMap(([name, own]) => (own.length < points.length || own.some(hasStopped) ? [] : name));
   const { length: stopped } = all.filter(([, own]) => own.some(hasStopped));
-  if (all.length < 2 || (names.length === 0 && stopped < all.length)) return [];
+  if (stopped === 0 || all.length < 2 || (names.length === 0 && stopped < all.length)) return [];
   const runs = all.flatMap(([name, own]) => (names.includes(name) ? own.flatMap((one) => one.runs) : []));
   const wait = Math.max(...runs.map(({ longestWaitMs }) => longestWaitMs ?? NaN));
   const who = names.length > 0 ? `Only ${list(names)}` : "No protocol";

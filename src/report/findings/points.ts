@@ -2,10 +2,11 @@
 import { rankable } from "../../bench/result/accidents.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import { distinct } from "../../sdk/core/lists.ts";
-import { panelOf } from "../series/families.ts";
+import { panelOf, without } from "../series/families.ts";
 import type { Setting } from "../series/setting.ts";
 import { settingsNamed, valuesNamed, valueWord } from "../series/spoken.ts";
 import { isInPercent, panelName, panelsIn, valuesIn } from "../series/sweep-points.ts";
+import { unusedKeysIn } from "../series/unused-options.ts";
 import { isBaseline } from "../verdict.ts";
 import { capitalized, list, phrase } from "./words.ts";
 
@@ -37,8 +38,14 @@ export function pointsOf(setting: Setting, key: string | null): Point[] {
     name: label,
     byPanel: Map.groupBy(runs, (run) => panelName(panelOf(run, key, setting))),
   }));
-  const panels = setting.series.flatMap(({ runs }) => runs.map((run) => panelOf(run, key, setting)));
-  const words = new Map(panels.map((panel) => [panelName(panel), settingsNamed(panel, setting.runs)]));
+  const words = new Map(
+    setting.series
+      .flatMap(({ runs }) => runs)
+      .map((run) => {
+        const panel = panelOf(run, key, setting);
+        return [panelName(panel), settingsNamed(without(panel, unusedKeysIn([run.result])), setting.runs)];
+      }),
+  );
   return panelsIn(setting, key).flatMap((panel) =>
     valuesIn(setting.runs, key).flatMap((x) => {
       const entries = placed.flatMap(({ name, byPanel }) => {
@@ -49,6 +56,10 @@ export function pointsOf(setting: Setting, key: string | null): Point[] {
     }),
   );
 }
+
+/** If the key had no effect in a panel, its first point stands for all, and has no key. */
+export const appliedPoints = (panel: readonly Point[]): readonly Point[] =>
+  unusedKeysIn(runsAt(panel)).includes(panel[0]!.key!) ? [{ ...panel[0]!, key: null }] : panel;
 
 /** Keeps the series that may be ranked. */
 export function withoutBaselines(points: readonly Point[]): Point[] {

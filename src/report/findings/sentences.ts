@@ -5,11 +5,11 @@
 import { leadOf, shownByOne } from "../../bench/result/lead.ts";
 import { isStall } from "../../bench/result/metric.ts";
 import { distinct } from "../../sdk/core/lists.ts";
-import { valuesNamed } from "../series/spoken.ts";
+import { fromOn, upTo } from "../series/spoken.ts";
 import type { Finding } from "./finding.ts";
 import type { Metric } from "./metrics.ts";
 import { atValues, type Entry, isOrdered, located, type Point, runsAt, shownValue, withPanels } from "./points.ts";
-import { type Contender, exactly, medians, reasonsIn, runnersUp, type Standing, valueText } from "./rank.ts";
+import { type Contender, exactly, isAhead, medians, reasonsIn, runnersUp, type Standing, valueText } from "./rank.ts";
 import { type Doubt, doubtFor, doubtText } from "./reasons.ts";
 import { boundsOf, capitalized, list, lookEqual, phrase } from "./words.ts";
 
@@ -36,7 +36,34 @@ export function aboutStretches(metric: Metric, axis: readonly Standing[]): Sente
   return [...sentences, { text: "The table has the other points.", exact: "" }];
 }
 
-/** Returns one sentence on the points at which the p99 has none of the mean's winners. Both axes have the same points. */
+/** Returns one sentence on the series that are ahead of both of a pair at some points of `axis`, which ranks all series. */
+export function aboutOthers(metric: Metric, axis: readonly Standing[], isInPair: (one: Entry) => boolean): Sentence[] {
+  const wins = axis.flatMap(({ point, all, doubt }) => {
+    const pair = doubt === null ? all.filter(isInPair) : [];
+    const ahead = all.filter((one) => pair.length > 0 && pair.every((rival) => one !== rival && isAhead(one, rival)));
+    return ahead.map(({ name }) => ({ name, point }));
+  });
+  const places = Array.from(
+    Map.groupBy(wins, ({ name }) => name),
+    ([name, own]) => ({ name, place: placeOf(pointsIn(own), pointsIn(axis)) }),
+  );
+  const clauses = Array.from(
+    Map.groupBy(places, ({ place }) => place),
+    ([place, own], at) => {
+      const claim = `${own.length > 1 ? "have" : "has"} a ${comparatives[metric.best]} ${metric.noun} than both`;
+      const names = list(own.map(({ name }) => name));
+      return at === 0 ? phrase(names, claim, place) : phrase(`so ${own.length > 1 ? "do" : "does"}`, names, place);
+    },
+  );
+  if (clauses.length === 0) return [];
+  const parts = [withPanels([axis[0]!.point], "for"), clauses.join(", and ")];
+  return [{ text: `${capitalized(parts.filter(Boolean).join(", "))}.`, exact: "" }];
+}
+
+/**
+ * Returns one sentence if at some point the p99 has none of the mean's winners. It covers all points at which the p99 has
+ * that outcome. Both axes have the same points.
+ */
 export function aboutTail(p99: Metric, tails: readonly Standing[], means: readonly Standing[]): Sentence[] {
   const reversed = tails.filter(({ all, behind, doubt }, at) => {
     // A figure shows such a p99 too, so the answer says that it has too few requests.
@@ -47,8 +74,25 @@ export function aboutTail(p99: Metric, tails: readonly Standing[], means: readon
     const winners = all.filter(({ name }) => namesOf(means[at]!.best).includes(name));
     return isWon(means[at]!) && winners.length > 0 && winners.every(isBehind);
   });
-  const [first] = Map.groupBy(reversed.some(isWon) ? reversed.filter(isWon) : reversed, outcomeOf).values();
-  return first === undefined ? [] : [aboutStretch(p99, first, tails, "however")];
+  const first = reversed.find(isWon) ?? reversed[0];
+  if (first === undefined) return [];
+  const losersAt = (one: Standing): string[] => namesOf(means[tails.indexOf(one)]!.best);
+  if (isWon(first))
+    return [
+      aboutStretch(
+        p99,
+        tails.filter((one) => outcomeOf(one) === outcomeOf(first)),
+        tails,
+        "however",
+      ),
+    ];
+  const stretch = reversed.filter((one) => String(losersAt(one)) === String(losersAt(first)));
+  const { point, all } = stretch.at(-1)!;
+  const [lowest, loser] = [all[0]!, all.find(({ name }) => losersAt(first).includes(name))!];
+  const where = stretch.length > 1 ? atValues([point], [point]) : "";
+  const values = phrase(`${withUnit(loser)} against ${withUnit(lowest)}`, where);
+  const claim = `${loser.name} seems to have a higher ${p99.noun} than ${lowest.name}, ${values}; a longer --duration can confirm that`;
+  return [aboutStretch(p99, stretch, tails, "however", claim)];
 }
 
 /** Says why no point is ranked. `last` is the last of them. */
@@ -102,7 +146,13 @@ function stretchesOf(axis: readonly Standing[]): Standing[][] {
   return stretches;
 }
 
-function aboutStretch(metric: Metric, stretch: readonly Standing[], axis: readonly Standing[], link = ""): Sentence {
+function aboutStretch(
+  metric: Metric,
+  stretch: readonly Standing[],
+  axis: readonly Standing[],
+  link = "",
+  claim?: string,
+): Sentence {
   const first = stretch[0]!;
   const doubt = isOpen(first) ? doubtAt(first) : null;
   const who = isPair(first) ? `whether ${list(namesOf(first.point.entries), "or")}` : "who";
@@ -111,9 +161,10 @@ function aboutStretch(metric: Metric, stretch: readonly Standing[], axis: readon
     placeOf(pointsIn(stretch), pointsIn(axis)),
     link,
     first.flawed.length > 0 && `apart from ${list(namesOf(first.flawed))}`,
-    doubt === null
-      ? claimOn(metric, stretch)
-      : `these runs do not show ${who} has ${titleOf(metric, first)}: ${doubtText(doubt)}`,
+    claim ??
+      (doubt === null
+        ? claimOn(metric, stretch)
+        : `these runs do not show ${who} has ${titleOf(metric, first)}: ${doubtText(doubt)}`),
   ];
   const measured = stretch.filter(({ all }) => all.length > 0);
   return {
@@ -124,7 +175,7 @@ function aboutStretch(metric: Metric, stretch: readonly Standing[], axis: readon
   };
 }
 
-const pointsIn = (standings: readonly Standing[]): Point[] => standings.map(({ point }) => point);
+const pointsIn = (standings: readonly Pick<Standing, "point">[]): Point[] => standings.map(({ point }) => point);
 
 const comparatives = { lowest: "lower", highest: "higher", shortest: "shorter" };
 
@@ -171,14 +222,19 @@ function marginIn(stretch: readonly Standing[], areLevel: boolean): string {
   // A margin that is only just outside widens the range.
   const near = margins.filter((margin) => margin > least - 2 * step && margin < most + 2 * step);
   const [low, high] = boundsOf(near, step);
-  const ends = distinct(first[0]! > last[0]! ? [high, low] : [low, high]).join(" to ");
+  const isFalling = low < high && first[0]! > last[0]! && isOrdered(stretch[0]!.point);
+  const ends = distinct(isFalling ? [high] : [low, high]).join(" to ");
   const beyond = leads.flatMap(({ point }, at) => {
     const [margin] = boundsOf([margins[at]!], step);
     const isExtreme = at === margins.indexOf(Math.max(...margins)) || at === margins.indexOf(Math.min(...margins));
     return isExtreme && (margin < low || margin > high) ? `${margin} ${unit} ${atValues([point], [point])}` : [];
   });
   const bound = stretch.some(({ behind }) => behind[0]!.isLowerBound) ? "at least" : "";
-  return phrase(bound, ends, unit, comparison, rivalsIn(stretch)) + (beyond[0] ? `, but ${list(beyond)}` : "");
+  return [
+    phrase(bound, ends, unit, comparison, rivalsIn(stretch)),
+    ...(isFalling ? [`falling to ${low} ${unit}`] : []),
+    ...(beyond[0] ? [`but ${list(beyond)}`] : []),
+  ].join(", ");
 }
 
 function rivalsIn(stretch: readonly Standing[]): string {
@@ -193,8 +249,8 @@ function placeOf(some: readonly Point[], axis: readonly Point[]): string {
   if (first.key === null) return "";
   const [from, to] = [axis.indexOf(first), axis.indexOf(last)];
   if (isOrdered(first) && some.length > 1 && some.length < axis.length && to - from + 1 === some.length) {
-    if (from === 0) return `up to ${valuesNamed(first.key, shownValue(last), runsAt(axis))}`;
-    if (to === axis.length - 1) return `from ${valuesNamed(first.key, shownValue(first), runsAt(axis))} on`;
+    if (from === 0) return upTo(first.key, shownValue(last), runsAt(axis));
+    if (to === axis.length - 1) return fromOn(first.key, shownValue(first), runsAt(axis));
   }
   return atValues(some, axis);
 }

@@ -11,6 +11,7 @@ import {
   hasFreeBytes,
   isGeneratorLimited,
   isShapedBySplits,
+  loadKeys,
   lockstepNote,
   multicastNote,
   type NamedRuns,
@@ -19,6 +20,7 @@ import {
   routingNotes,
   splitNote,
 } from "../../bench/result/caveats.ts";
+import { isUnused } from "../../bench/plan/unused-options.ts";
 import { sharedCoresNote, slowCoresNote } from "../../bench/result/cores.ts";
 import { degradedNote, reactionNote, unequalDetection } from "../../bench/result/failure-detection.ts";
 import { fastPathNotes, isTooSmallForSlowPath } from "../../bench/result/fast-path.ts";
@@ -28,12 +30,12 @@ import { traitorNotes } from "../../bench/result/traitors.ts";
 import { ruleNamed } from "../../bench/result/warnings.ts";
 import { withoutOwner } from "../../sdk/core/setting.ts";
 import { adviceOn } from "../findings/advice.ts";
-import { noBatching, poorLeader, statedOptions, unequalOptions } from "./assumptions.ts";
+import { noBatching, poorLeader, secondSync, statedOptions, unequalOptions } from "./assumptions.ts";
 import { without } from "./families.ts";
 import { statedReadsOf } from "./phrases.ts";
 import { toleranceNote } from "./tolerance.ts";
 import { withUnits } from "./units.ts";
-import { isUnused, unusedNotes } from "./unused-options.ts";
+import { unusedNotes } from "./unused-options.ts";
 
 /**
  * The levels, from the most important to the least:
@@ -87,13 +89,16 @@ export function notesOn(series: readonly NamedRuns[], reading: Reading = {}): No
   const options = changedOptions(series, isVerbose, [...compared, ...unequal.map(({ name }) => name)]);
   const [detection, [reaction]] = [unequalDetection(series), reactionNote(series)];
   const isBorrowed = runs.some(({ costs, limit }) => costs?.borrowed && (showsRate || limit?.by === "replica"));
-  // The answer of a sweep has no fast path, unless three replicas decide it. A single protocol explains its own figure.
+  // The answer of a sweep has no fast path, unless it varies conflicts that cost nothing with three replicas.
+  // A single protocol explains its own figure.
   const isDetail = (run: RunResult): boolean =>
-    !isCompared || (isSweep && !(isTooSmallForSlowPath(run) && !run.alwaysFast!.unless.options));
+    !isCompared ||
+    (isSweep && !(isTooSmallForSlowPath(run) && !run.alwaysFast!.unless.options && variesConflicts(run)));
   return [
     ...at("assumption", unusedNotes(series)),
     ...detection.map((text) => ({ level: "assumption", text, long: `${reaction}; so ${differentTimes}` }) as const),
     ...at("assumption", routingNotes(series), poorLeader(runs, advises), noBatching(runs), unequalOptions(unequal)),
+    ...at("assumption", secondSync(runs)),
     ...doubtsOn(series, advises),
     ...at(
       "remark",
@@ -111,6 +116,10 @@ export function notesOn(series: readonly NamedRuns[], reading: Reading = {}): No
     ...at("detail", fastPathNotes(series, isDetail), quorumNote(series), lockstepNote(series)),
   ];
 }
+
+/** Conflicts depend on the workload, and on how many requests are under way. */
+const variesConflicts = ({ varied = {}, workload }: RunResult): boolean =>
+  [...Object.keys(workload), "workload", "replicas", ...loadKeys].some((key) => Object.hasOwn(varied, key));
 
 const differentTimes = "the protocols react to a failure at different times";
 

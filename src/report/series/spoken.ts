@@ -3,7 +3,7 @@ import type { Conditions } from "../../bench/result/conditions.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import { size } from "../text.ts";
 import { connectionNames, placeIn, readNames, transportNames } from "./names.ts";
-import { scaled, withUnit } from "./sweep-points.ts";
+import { isSync, scaled, withUnit } from "./sweep-points.ts";
 import { timeNamed } from "./times.ts";
 
 type Runs = readonly RunResult[];
@@ -39,6 +39,7 @@ export function valueWord(key: string, value: Conditions[string]): string {
 
 /** `values` are `valueWord`s, as in "0 to 10", for which this returns "0 to 10 % conflicts". */
 export function valuesNamed(key: string, values: string, runs: Runs): string {
+  if (isSync(key) && /\d$/.test(values)) return `syncs of ${values} ms`;
   if (timeNamed(key, runs) !== null) return `${key === "topology" ? "round trips of " : `${key}=`}${values} ms`;
   if (key === "leader" && /^(best|worst)$/.test(values)) return `the ${values} leader`;
   if (key === "connections" && Object.hasOwn(connectionNames, values)) return connectionNames[values]!;
@@ -51,6 +52,13 @@ export function valuesNamed(key: string, values: string, runs: Runs): string {
   const text = wording.replace(/\d$/.test(values) ? "#" : /#(?: ms)?/, () => withUnit(key, values));
   return values === "1" ? text.replace(/^(1 [a-z]+)s\b(?!\/)/, "$1") : text;
 }
+
+/** These two name the values on one side of `value`, which is a `valueWord`. */
+export const upTo = (key: string, value: string, runs: Runs): string =>
+  isSync(key) ? `with ${valuesNamed(key, `up to ${value}`, runs)}` : `up to ${valuesNamed(key, value, runs)}`;
+
+export const fromOn = (key: string, value: string, runs: Runs): string =>
+  isSync(key) ? `with ${valuesNamed(key, value, runs)} or more` : `from ${valuesNamed(key, value, runs)} on`;
 
 export const valueNamed = (key: string, value: Conditions[string], runs: Runs = []): string =>
   valuesNamed(key, valueWord(key, value), runs);

@@ -32,8 +32,12 @@ export function differInTolerance(series: readonly (readonly Tolerant[])[]): boo
 
 export const shortTolerance = (failures: string | null): string => `f=${failures ?? "?"}`;
 
-export const spokenTolerance = (failures: string | null): string =>
-  failures === null ? "fault tolerance unknown" : `tolerates ${failures} failure${failures === "1" ? "" : "s"}`;
+export function spokenTolerance(failures: string | null): string {
+  if (failures === null) return "fault tolerance unknown";
+  // Such a protocol may well survive most crashes, but it cannot promise that.
+  if (failures === "0") return "may wait for a crashed replica";
+  return `tolerates ${failures} failure${failures === "1" ? "" : "s"}`;
+}
 
 /** Returns a remark such as "f=1" for each series, or null if its name needs none. */
 export function toleranceRemarks(

@@ -23,9 +23,10 @@ export function typedText(value: OptionValue, unit: TimeUnit | undefined): strin
 
 /** Returns the name of a panel as CSV has it. */
 export const withoutUnits = (panel: string): string =>
-  panel.replaceAll(/(\S+) ([\d.]+) (µs|ms)/g, (whole, key: string, value: string, unit: string) =>
-    unit === unitOf(key) ? `${key} ${value}` : whole,
-  );
+  panel.replaceAll(/(\S+) ([\d.]+) (µs|ms)/g, (whole, key: string, value: string, unit: string) => {
+    if (unitOf(key) === undefined) return whole;
+    return `${key} ${unit === unitOf(key) ? value : Math.round(1000 * Number(value))}`;
+  });
 
 const unitIn = ({ options, workload }: RunResult, key: string): TimeUnit | undefined =>
   unitOf(key, !Object.hasOwn(options, `run.${key}`) && !Object.hasOwn(workload, key));

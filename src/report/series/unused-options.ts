@@ -1,19 +1,12 @@
 /** Names the options that had no effect, and keeps them out of the conditions and sentences of an answer. */
 import { needsOf } from "../../bench/plan/harness-options.ts";
-import { harnessName } from "../../bench/plan/precedence.ts";
-import { unusedAmong } from "../../bench/plan/unused-options.ts";
+import { isUnused, unusedAmong } from "../../bench/plan/unused-options.ts";
 import { type NamedRuns, noteOn } from "../../bench/result/caveats.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import { distinct } from "../../sdk/core/lists.ts";
 import { varying } from "./comparable.ts";
+import { without } from "./families.ts";
 import type { Setting } from "./setting.ts";
-
-/** `key` is one of `nonDefault` or `varied`. Beside the harness' qualified name, the plain one is that of a plug-in. */
-export const isUnused = ({ unusedOptions = [], nonDefault = {} }: RunResult, key: string): boolean =>
-  unusedOptions.some((name) => {
-    const qualified = `${harnessName}.${name}`;
-    return key === qualified || (key === name && !Object.hasOwn(nonDefault, qualified));
-  });
 
 export const unusedText = (name: string, flags = needsOf(name)?.flags ?? "other flags"): string =>
   `the option ${name} had no effect, because it needs ${flags}`;
@@ -33,28 +26,26 @@ export function unusedNotes(series: readonly NamedRuns[]): string[] {
   });
 }
 
-/** An option that applies in only a part of a sweep has this value in the rest. */
-const unused = "unused";
-
-const hasUnusedKey = (run: RunResult): boolean => Object.keys(run.varied ?? {}).some((one) => isUnused(run, one));
-
-function marked(run: RunResult): RunResult {
-  const values = Object.entries(run.varied ?? {}).map(([key, value]) => [key, isUnused(run, key) ? unused : value]);
-  return { ...run, varied: Object.fromEntries(values) };
-}
+/** Returns the varied keys that had no effect in any of these runs. */
+export const unusedKeysIn = (runs: readonly RunResult[]): string[] =>
+  Object.keys(runs[0]?.varied ?? {}).filter((key) => runs.every((run) => isUnused(run, key)));
 
 /**
- * Of the runs that differ only in unused options, keeps the first. They are no repeats, because they have the same
- * seed. If `key` is such an option, another varied key takes its place, or null if none is left.
+ * Returns a sweep without the keys that never had an effect. Of the runs that differ only in those it keeps the first, because
+ * with the same seed they are no repeats. If `key` is among them, another takes its place, or null if none is left.
  */
 export function appliedPart(setting: Setting, key: string | null): [Setting, key: string | null] {
-  if (key === null || !setting.runs.some(hasUnusedKey)) return [setting, key];
+  const unused = unusedKeysIn(setting.runs);
+  if (key === null || unused.length === 0) return [setting, key];
   const series = setting.series.map((one) => {
-    const all = one.runs.map((run) => ({ ...run, result: marked(run.result) }));
+    const all = one.runs.map((run) => ({
+      ...run,
+      result: { ...run.result, varied: without(run.result.varied!, unused) },
+    }));
     const alike = Map.groupBy(all, ({ result }) => JSON.stringify([result.varied, result.seed, result.repeat]));
     return { ...one, runs: Array.from(alike.values(), ([first]) => first!) };
   });
   const runs = series.flatMap((one) => one.runs.map(({ result }) => result));
-  const other = varying(runs.map(({ varied }) => varied!)).find((one) => one !== "seed") ?? null;
-  return [{ ...setting, series, runs }, setting.runs.every((run) => isUnused(run, key)) ? other : key];
+  const other = varying(runs.map(({ varied }) => varied)).find((one) => one !== "seed") ?? null;
+  return [{ ...setting, series, runs }, unused.includes(key) ? other : key];
 }

@@ -1,4 +1,5 @@
 /** Formats the terminal output of `compare`: what differs between the two sides, then a table for each point. */
+import { isUnused } from "../../bench/plan/unused-options.ts";
 import { electedText } from "../findings/elections.ts";
 import { doubtFor, doubtText } from "../findings/reasons.ts";
 import { list, phrase } from "../findings/words.ts";
@@ -71,7 +72,10 @@ const pointLines = (runs: readonly RunResult[]): string[] => {
 };
 
 const pointText = (comparison: PointComparison, sides: Sides): string => {
-  const { repeats, metrics, missing, differences, weaker = [] } = comparison;
+  const { repeats, metrics, missing, weaker = [] } = comparison;
+  const differences = comparison.differences.filter(
+    ({ name }) => !sides.some(({ runs }) => runs.some((run) => isUnused(run, name))),
+  );
   const [a, b] = [sides[0].name, sides[1].name];
   const starts = distinct(metrics.flatMap((metric) => metric.starts ?? []));
   const notes = notesOn(sides, { compared: differences.map(({ name }) => name) });

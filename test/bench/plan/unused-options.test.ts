@@ -50,6 +50,8 @@ async function readByHost(plan) {
   return read;
 }
 
+const unusedIn = (plan) => unusedOptionsOf(plan).unusedOptions ?? [];
+
 const withoutOptions = (plan) => JSON.stringify({ ...plan, harness: null, typed: null });
 
 async function fateOf(name, flags) {
@@ -59,7 +61,7 @@ async function fateOf(name, flags) {
   const shapesPlan = withoutOptions(plan) !== withoutOptions(await planOf(flagsOf(base), "."));
   return [
     ...(shapesPlan || (await readByHost(plan)).has(name) ? ["used"] : []),
-    ...(unusedOptionsOf(plan).includes(name) ? ["named as unused"] : []),
+    ...(unusedIn(plan).includes(name) ? ["named as unused"] : []),
   ];
 }
 
@@ -99,7 +101,5 @@ test.each([
   ["split=never", []],
 ])("beside a plug-in with an option jitter, a live run with %s names %j as unused", async (setting, unused) => {
   const protocol = ["raft", saved(ownJitter, "own.mjs")];
-  expect(unusedOptionsOf(await planOf(flagsOf({ protocol, transport: "inproc", set: [setting] }), "."))).toEqual(
-    unused,
-  );
+  expect(unusedIn(await planOf(flagsOf({ protocol, transport: "inproc", set: [setting] }), "."))).toEqual(unused);
 });

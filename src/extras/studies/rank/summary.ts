@@ -102,8 +102,9 @@ const heading = (plans: readonly Plan[], { results, placements }: Ranking): stri
   const load = results.length === 0 ? "" : ` · ${plural(clientsPerSite, "client")} per site`;
   const clients = topology!.clients?.map((site) => sites[site]!);
   const age = distancesOf(plan).topologyAge;
-  // An estimate depends on the replica that clients ask, but on no other option of the harness.
-  const unused = results.length > 0 ? unusedOptionsOf(plan) : harnessOptionsIn(plan).filter((name) => name !== "ask");
+  // An estimate depends on the replica that clients ask, and `split` is unused by most protocols anyway.
+  const notEstimated = harnessOptionsIn(plan).filter((name) => name !== "ask" && name !== "split");
+  const unused = results.length > 0 ? (unusedOptionsOf(plan).unusedOptions ?? []) : notEstimated;
   const sizes = plans.map((one, index) => (index < plans.length - 1 ? one.replicas : plural(one.replicas, "replica")));
   const where =
     (clients ?? sites).length > 8
