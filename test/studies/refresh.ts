@@ -8,6 +8,8 @@
  * - `<!-- table: MEASURE -->` precedes a table. The page chooses its rows, and each begins with a protocol or a
  *   published figure in back quotes, or with a kind of read if that varies. A sweep has a column for each point. A row whose
  *   label ends in "closed form" gets the values of closed-forms.ts. A cell with "–" stays as it is.
+ * - `<!-- table: variations -->` precedes a table whose rows have further flags of the sweep in their second column, and
+ *   who wins with those in their third. A row's `--plan` replaces that of the command.
  * - `<!-- plot: NAME -->` precedes an image, which becomes a copy of that plot. With `NAME over closed form`, that form is
  *   drawn under its lines. With `NAME of COMMAND`, the plot is that of a command which the page does not show.
  * - `<!-- example: FOLDER -->` copies the report's `findings.md` and the figures that its page shows to that folder.
@@ -21,13 +23,14 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { isDeepStrictEqual, parseArgs } from "node:util";
+import { readResult } from "../../src/bench/read-result.ts";
 import { planIn } from "../../src/bench/sweep/folder.ts";
 import { toSvg } from "../../src/report/figures/draw.ts";
 import type { RunResult } from "../../src/bench/result/result.ts";
 import { commandsOf, pageAt, pages, root } from "../docs/markdown.ts";
 import { predictionOf } from "./closed-forms.ts";
 import { pictures } from "./pictures.ts";
-import { agreementTable, sweepTable } from "./tables.ts";
+import { agreementTable, sweepTable, variationTable } from "./tables.ts";
 
 const { values, positionals } = parseArgs({
   options: { keep: { type: "boolean" }, live: { type: "boolean" } },
@@ -132,11 +135,13 @@ const refreshed = async (text: string, images: string): Promise<string> => {
   }
   for (const [, folder] of text.matchAll(/<!-- example: (\S+) -->/g))
     writeExample(dirname(plots!), join(images, folder!));
-  return text.replaceAll(/(?<=<!-- table: (\S+) -->\n)(?:\|.*\n)+/g, (table, measure: string) =>
-    measure === "agreement"
+  return text.replaceAll(/(?<=<!-- table: (\S+) -->\n)(?:\|.*\n)+/g, (table, measure: string) => {
+    if (measure === "variations")
+      return variationTable(table, commands.at(-1)!, (words) => readResult(resultOf(words), "."));
+    return measure === "agreement"
       ? agreementTable(table, read("reproduction.json"))
-      : sweepTable(table, measure, sweep, predicted),
-  );
+      : sweepTable(table, measure, sweep, predicted);
+  });
 };
 
 const chosen = positionals.length > 0 ? positionals : pages.map(({ path }) => path);

@@ -2,6 +2,13 @@
 import type { ReproductionFile } from "../../src/extras/studies/reproduce/reproduction.ts";
 import { median } from "../../src/bench/result/interval.ts";
 import { isInPercent } from "../../src/report/series/sweep-points.ts";
+import { pointsOf, shownValue } from "../../src/report/findings/points.ts";
+import { standings } from "../../src/report/findings/rank.ts";
+import { list } from "../../src/report/findings/words.ts";
+import { type Swept, sweptSettings } from "../../src/report/series/families.ts";
+import { upTo } from "../../src/report/series/spoken.ts";
+import { stylesOf } from "../../src/report/series/style.ts";
+import { answersOf } from "../../src/report/terminal/answer.ts";
 import type { ResultFile, RunResult } from "../../src/bench/result/result.ts";
 
 /** Returns a cell for the repeats of one protocol at one point. */
@@ -85,6 +92,43 @@ export const agreementTable = (table: string, { figures, incomplete }: Reproduct
   const filled = rows.map((row) => {
     const { points } = figures.find(({ id }) => id === nameIn(row[0]!))!;
     return [...row.slice(0, -1), `${points.filter(({ agrees }) => agrees).length}/${points.length}`];
+  });
+  return tableOf(head!, filled);
+};
+
+const leaders = "MultiPaxos,Omni-Paxos,Raft";
+
+/** Returns, for example, "EPaxos up to 10 % conflicts, then the leaders". */
+function winnersIn(result: ResultFile): string {
+  if (result.incomplete || result.runs.some(({ violations }) => violations.length > 0))
+    throw new Error("incomplete or failed runs");
+  const sources = [{ folder: "", result, curves: [] }];
+  const [{ key, settings }] = sweptSettings(sources, stylesOf(result.runs)) as [Swept];
+  const points = pointsOf(settings[0]!, key);
+  const winners = standings(answersOf(result)[0]!.metric.measure, points).map(({ best, behind, doubt }) => {
+    if (doubt !== null) throw new Error(`no winner: ${doubt.verdict}`);
+    const names = best.map(({ name }) => name).sort();
+    return behind.length === 0 ? "all level" : String(names) === leaders ? "the leaders" : list(names);
+  });
+  const changes = points.flatMap((point, at) =>
+    at + 1 < points.length && winners[at] !== winners[at + 1]
+      ? `${winners[at]} ${upTo(key, shownValue(point), result.runs)}`
+      : [],
+  );
+  return changes.length === 0 ? `always ${winners[0]}` : [...changes, winners.at(-1)].join(", then ");
+}
+
+/** Runs `command` with the flags in each row's second column, and writes the winners into the third. */
+export const variationTable = (
+  table: string,
+  command: readonly string[],
+  resultOf: (words: readonly string[]) => ResultFile,
+): string => {
+  const [head, , ...rows] = rowsOf(table);
+  const filled = rows.map(([condition, flags]) => {
+    const words = nameIn(flags!)!.split(" ");
+    const kept = words.includes("--plan") ? command.toSpliced(command.indexOf("--plan"), 2) : command;
+    return [condition!, flags!, winnersIn(resultOf([...kept, ...words]))];
   });
   return tableOf(head!, filled);
 };
