@@ -2,23 +2,23 @@
 //
 // Entry points and threads name their first module as "#src/…". In a clone, src/package.json maps that to the source, so
 // a clone never runs this build. The npm package lacks that file, and the package.json above it maps the name to dist/.
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import fs from "node:fs";
 import module from "node:module";
 import { dirname, relative, resolve } from "node:path";
-import { nodeOfClone } from "./node/find.js";
+import { cachedNode } from "./node/find.js";
 
 const compiler = "node_modules/typescript/bin/tsc";
 const textOf = (file) => fs.readFileSync(file, "utf8");
 const pathFrom = (folder, file) => relative(folder, file).replaceAll("\\", "/");
 
-// Scripts such as `npm test` need the clone's Node, unless the user's own is recent enough to measure the CPU time of threads.
-// npm 10 does not link it, because the package for the other architecture has a program of the same name.
-const link = "node_modules/.bin/node";
-if (!process.threadCpuUsage && nodeOfClone() && !fs.existsSync(link))
-  fs.symlinkSync(pathFrom(dirname(link), nodeOfClone()), link);
+const hasTools = fs.existsSync(compiler);
+// Our tests need a Node that can measure the CPU time of threads.
+const newer = hasTools && !process.threadCpuUsage ? linkNewerNode() : null;
 
-if (fs.existsSync(compiler) && module.stripTypeScriptTypes) {
+if (newer !== null) {
+  process.exitCode = spawnSync(newer, ["--no-warnings", process.argv[1]], { stdio: "inherit" }).status ?? 1;
+} else if (hasTools && module.stripTypeScriptTypes) {
   for (const folder of ["dist", "types"]) fs.rmSync(folder, { recursive: true, force: true });
   execFileSync(process.execPath, [compiler, "-p", "tsconfig.types.json"], { stdio: "inherit" });
   compilePlugins();
@@ -27,6 +27,19 @@ if (fs.existsSync(compiler) && module.stripTypeScriptTypes) {
   // `npm ci --omit=dev` needs no build, but a tarball without one would be useless.
   console.error("paxbench: the build needs Node 22.18 and the development dependencies; run `npm ci` first");
   process.exitCode = 2;
+}
+
+/** Makes npm's scripts and `npx node` use the Node of the user's cache, and returns its path. Returns null if there is none. */
+function linkNewerNode() {
+  try {
+    const [node, link] = [cachedNode(), "node_modules/.bin/node"];
+    fs.rmSync(link, { force: true });
+    fs.symlinkSync(node, link);
+    return node;
+  } catch (error) {
+    console.error(`paxbench: needs Node 22.19 or newer, and this is ${process.version}; ${error.message}`);
+    return null;
+  }
 }
 
 /** Each file keeps its lines and its imports, because register.js loads it under the URL of its source. */

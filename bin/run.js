@@ -30,7 +30,7 @@ if (!canRun) {
   process.env.OCLIF_DISABLE_ENGINE_WARNING ??= "1"; // that check takes as long as loading our commands
   void import("../src/entries/main.js").then(({ main }) => main(process.argv.slice(2)));
 } else {
-  import("./node/find.js").then(({ cachedNode, nodeOfClone }) => runUnder(nodeOfClone() ?? cachedNode())).catch(refuse);
+  import("./node/find.js").then(({ cachedNode }) => runUnder(cachedNode())).catch(refuse);
 }
 
 /**

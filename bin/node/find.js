@@ -4,18 +4,11 @@ import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { createRequire } from "node:module";
 import { homedir } from "node:os";
-import { join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { join, resolve } from "node:path";
 
 const require = createRequire(import.meta.url);
 const name = `node-${process.platform}-${process.arch}`;
 const known = require("./digests.json")[name];
-
-/** Returns the Node that `npm ci` installed in a clone, or undefined outside a clone. */
-export function nodeOfClone() {
-  const file = new URL(`../../node_modules/${name}/bin/node`, import.meta.url);
-  return existsSync(file) ? fileURLToPath(file) : undefined;
-}
 
 /**
  * Returns a Node from the user's cache, which npm fetches on first use. It is not a dependency, because it would then
@@ -24,7 +17,7 @@ export function nodeOfClone() {
 export function cachedNode() {
   if (!known || !process.report.getReport().header.glibcVersionRuntime)
     throw new Error("paxbench brings one only for Linux with glibc");
-  const cache = join(process.env.XDG_CACHE_HOME || join(homedir(), ".cache"), "paxbench");
+  const cache = resolve(process.env.XDG_CACHE_HOME || join(homedir(), ".cache"), "paxbench");
   const file = join(cache, `${name}-${known.version}`);
   if (existsSync(file)) return file;
   try {
@@ -39,7 +32,16 @@ export function cachedNode() {
   );
   const folder = mkdtempSync(join(cache, "fetching-"));
   try {
-    const flags = ["--prefix", folder, "--global=false", "--no-bin-links", "--ignore-scripts", "--no-audit"];
+    // Within a script of npm, the flags of that command would otherwise apply to this one too.
+    const flags = [
+      "--prefix",
+      folder,
+      "--global=false",
+      "--dry-run=false",
+      "--no-bin-links",
+      "--ignore-scripts",
+      "--no-audit",
+    ];
     if (spawnSync("npm", ["install", ...flags, `${name}@${known.version}`], { stdio: "ignore" }).status !== 0)
       throw new Error("npm could not fetch one");
     const fetched = join(folder, "node_modules", name, "bin/node");
