@@ -1,5 +1,5 @@
 /** These are the plug-ins of a user, both sound and broken. */
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -64,7 +64,7 @@ const files: Readonly<Record<string, string>> = {
 
 /** Writes the files to a folder far from this project, without paxbench among its modules. */
 export const outsidersFolder = () => {
-  const outside = mkdtempSync(join(tmpdir(), "outsider-"));
+  const outside = realpathSync(mkdtempSync(join(tmpdir(), "outsider-")));
   afterAll(() => rmSync(outside, { recursive: true }));
   for (const [path, text] of Object.entries(files)) {
     const file = join(outside, path);
