@@ -14,7 +14,7 @@ const pathFrom = (folder, file) => relative(folder, file).replaceAll("\\", "/");
 
 const hasTools = fs.existsSync(compiler);
 // Our tests need a Node that can measure the CPU time of threads.
-const newer = hasTools && !process.threadCpuUsage ? linkNewerNode() : null;
+const newer = hasTools && !process.threadCpuUsage ? addNewerNode() : null;
 
 if (newer !== null) {
   process.exitCode = spawnSync(newer, ["--no-warnings", process.argv[1]], { stdio: "inherit" }).status ?? 1;
@@ -30,11 +30,12 @@ if (newer !== null) {
 }
 
 /** Makes npm's scripts and `npx node` use the Node of the user's cache, and returns its path. Returns null if there is none. */
-function linkNewerNode() {
+function addNewerNode() {
   try {
-    const [node, link] = [cachedNode(), "node_modules/.bin/node"];
-    fs.rmSync(link, { force: true });
-    fs.symlinkSync(node, link);
+    const [cached, node] = [cachedNode(), resolve("node_modules/.bin/node")];
+    fs.rmSync(node, { force: true });
+    // Through a link, the program would have another name than `node`, and would be gone if the cache were cleared.
+    fs.copyFileSync(cached, node, fs.constants.COPYFILE_FICLONE);
     return node;
   } catch (error) {
     console.error(`paxbench: needs Node 22.19 or newer, and this is ${process.version}; ${error.message}`);
