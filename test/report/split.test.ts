@@ -40,6 +40,19 @@ test.each([
   expect(notesIn(key, changes)).toEqual([]);
 });
 
+test.each([
+  { repeats: [0], isUnranked: true },
+  { repeats: [0, 1, 2], isUnranked: false },
+])("only ranked live runs name splitting: repeats $repeats", ({ repeats, isUnranked }) => {
+  const limit = { by: "replica", detail: "" };
+  const runs = repeats.flatMap((repeat) =>
+    [0, 1].map((id) => localRun(id, 1 + id, { repeat, limit, splitsBatches: id === 1 })),
+  );
+  const [answer] = answersOf(resultOf(...runs));
+  expect(answer.isUnranked).toBe(isUnranked);
+  expect(answer.notes.some(({ text }) => text.includes("split="))).toBe(!isUnranked);
+});
+
 test("compare and saturate name splitting too", () => {
   const limit = { by: "replica", detail: "" };
   const runs = [0, 1].map((id) => localRun(id, 1, { limit, splitsBatches: id === 1, varied: { rate: 100 } }));

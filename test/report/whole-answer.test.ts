@@ -87,6 +87,25 @@ test("one sentence says where the p99 has another winner than the mean", () => {
   expect(textsOf("response.mean", runs)).toMatchSnapshot();
 });
 
+/** Protocols A and B share the lowest mean, and B has a higher p99 than C. */
+const withTwoWinners = (p99OfA) =>
+  [
+    { mean: 50, p99: p99OfA },
+    { mean: 50, p99: 400 },
+    { mean: 80, p99: 200 },
+  ].map((values, id) => {
+    const { latencyMs, sites } = run(id, { siteCount: 1 });
+    const own = { ...latencyMs, response: { ...latencyMs.response, ...values, count: 1e9 } };
+    return run(id, { siteCount: 1, latencyMs: own, sites: [{ ...sites[0], latencyMs: own }] });
+  });
+
+test("the p99 gets a sentence only if all winners of the mean lose there", () => {
+  const aboutMean = expect.stringMatching(/Protocol A and Protocol B have the lowest mean/);
+  const aboutTail = expect.stringMatching(/however, Protocol C has the lowest p99/);
+  expect(textsOf("response.mean", overConflicts(withTwoWinners(100)))).toEqual([aboutMean]);
+  expect(textsOf("response.mean", overConflicts(withTwoWinners(400)))).toEqual([aboutMean, aboutTail]);
+});
+
 test("a point at which the winner has almost nothing does not hide the margins of its neighbours", () => {
   const runs = [80, 50, 0.5].flatMap((rival, at) =>
     [100, rival].map((mean, id) => {
