@@ -1,7 +1,7 @@
 /** Replays the failing fuzz cases of each release; see failures/README.md. */
 import { globSync } from "node:fs";
 import { join } from "node:path";
-import { describe, expect, it } from "vitest";
+import { assert, describe, expect, it } from "vitest";
 import { readCase } from "../../src/extras/fuzz/case-file.ts";
 import { divergenceOf } from "../../src/extras/fuzz/divergence.ts";
 import { trace } from "../../src/extras/fuzz/task.ts";
@@ -22,4 +22,14 @@ describe.each(globSync("*/*.json", { cwd: failures }).sort())("%s", (file) => {
   it("passes without the bug", async () => {
     expect(await replay("./sequencer.mjs")).toMatchObject({ findings: [], undecided: 0 });
   });
+});
+
+// Revision 6 changes only how long a call waits for a lock, so no other case can tell it from revision 5.
+it("the case with transactions would leave its recording under revision 6", simulation, async () => {
+  const { protocol, workload, kept } = readCase(join(failures, "1.1.0/sluggish-time-2.json"));
+  assert("run" in kept);
+  expect(kept.run.revision).toBe(5);
+  const revised = { ...kept, run: { ...kept.run, revision: 6 } };
+  const replayed = await trace({ subject: await specOf(protocol, workload), seed: 0, limits: {}, kept: revised });
+  expect(divergenceOf(kept, replayed.kept)).toMatch(/^the requests differ/);
 });
