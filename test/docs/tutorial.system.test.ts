@@ -1,12 +1,24 @@
-/** Follows two guides as a reader would: writes their files, makes their edits, runs their commands, and compares the output. */
+/**
+ * Follows two guides and the scripted schedule of docs/protocols.md as a reader would: writes their files, makes their edits,
+ * runs their commands, and compares the output.
+ */
 import assert from "node:assert/strict";
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { codeBlocks } from "../support/code-blocks.ts";
 import { runNode, type Ended } from "../support/command.ts";
-import { root } from "./markdown.ts";
+import { inlineCode, pageAt, root } from "./markdown.ts";
 import { sampled } from "../support/wide.ts";
 import { runCommand } from "../support/terminal.ts";
 
@@ -30,15 +42,15 @@ const write = (file: string, text: string): void => {
 };
 
 /** Replaces the lines that begin with - by those that begin with +. */
-const edit = (lines: readonly string[]): void => {
+const edit = (file: string, lines: readonly string[]): void => {
   const side = (sign: string): string =>
     lines
       .filter((line) => line.startsWith(sign))
       .map((line) => line.slice(1))
       .join("\n");
-  const source = written.get("synod.ts")!;
+  const source = readFileSync(join(folder, file), "utf8");
   assert.equal(source.split(side("-")).length, 2);
-  write("synod.ts", source.replace(side("-"), side("+")));
+  write(file, source.replace(side("-"), side("+")));
 };
 
 /** A seed's faults may change between versions, so a command with `--seed` is replaced by the one that `fuzz` has printed. */
@@ -92,7 +104,7 @@ sampled(
       case "json":
         return write(file, `${written.get(file) ?? ""}${written.has(file) ? "\n" : ""}${text}`);
       case "diff":
-        return edit(lines);
+        return edit("synod.ts", lines);
       case "text":
         return lines.forEach((line) => assert.match(output, patternOf(line, varyingIn(page, line))));
       case "sh": {
@@ -127,4 +139,22 @@ sampled(
       await expect(step(index)).resolves.toBeUndefined();
     },
   );
+});
+
+describe("the scripted schedule of protocols.md", () => {
+  beforeAll(beginProject);
+
+  it("passes for MultiPaxos, and shows another first command after the page's edit", async () => {
+    const blocks = codeBlocks("protocols.md");
+    const { file, text } = blocks.find((block) => block.file === "late-promise.test.ts")!;
+    const mistake = blocks.find(({ language }) => language === "diff")!;
+    const command = inlineCode(pageAt("docs/protocols.md")).find((code) => code.endsWith(`--test ${file}`))!;
+    cpSync(join(root, "protocols/multipaxos"), join(folder, "multipaxos"), { recursive: true });
+    write(file, text);
+    expect(await run(command)).toMatchObject({ code: 0, stdout: expect.stringContaining("earlier ballot") });
+
+    edit("multipaxos/replica.ts", mistake.text.trimEnd().split("\n"));
+    // An error while loading would also give the exit code 1, so the output must have the assertion's diff.
+    expect(await run(command)).toMatchObject({ code: 1, stdout: expect.stringMatching(/- +'2\.1',\s+'0\.2'/) });
+  });
 });
