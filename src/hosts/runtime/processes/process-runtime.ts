@@ -8,6 +8,7 @@ import { DecodeError } from "../../../sdk/core/bytes.ts";
 import { UsageError } from "../../../sdk/core/errors.ts";
 import type { Micros } from "../../../sdk/core/ids.ts";
 import { Layout } from "../../../cluster/group/layout.ts";
+import { timeoutFor } from "../../transport/doorbell.ts";
 import type { FrameQueue } from "../../transport/frames.ts";
 import { Endpoint, isAbsence, type Address, type EndpointListener } from "../../transport/tcp/endpoint.ts";
 import { machineTime, NodeClock } from "../node/clock.ts";
@@ -489,7 +490,7 @@ export class ProcessRuntime implements NodeRuntime, EndpointListener {
         this.#alarm = null;
         this.#beginTurn();
       },
-      Math.max(0, Math.ceil((at - this.#clock.now) / 1000)),
+      Math.max(0, Math.ceil(timeoutFor((at - this.#clock.now) / 1000))),
     );
   }
 }

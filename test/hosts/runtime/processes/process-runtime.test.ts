@@ -59,3 +59,28 @@ test("a slow node that is frozen within a turn goes on working while the other n
   vi.runAllTimers();
   expect(outputs.map((time) => time - 100)).toEqual([8 * 5, 8 * (5 + 1)]);
 });
+
+test.each([
+  ["linux", [50]],
+  ["darwin", [40, 48, 50]],
+] as const)(
+  "on %s, a node with a timer of 50 ms wakes at %j ms, and fires it only then",
+  async (platform, expected) => {
+    const thread = fakeThread();
+    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+    const config = { replicas: [{ host: "127.0.0.1", port: 0 }], loads: [] } as unknown as ClusterConfig;
+    const runtime = new ProcessRuntime(config, 0, () => {});
+    const timers = new Timers(1);
+    const [turns, fired]: [number[], number[]] = [[], []];
+    const [timer, endTurn] = [() => fired.push(thread.idle), () => turns.push(thread.idle)];
+    runtime.open({ timers, enter() {}, receive() {}, timer, endTurn });
+    vi.spyOn(process, "platform", "get").mockReturnValue(platform);
+    runtime.turn(() => timers.set(0, 50_000));
+    for (let time = 1; time < 60; time++) {
+      await new Promise(setImmediate);
+      thread.idle = time;
+      vi.advanceTimersByTime(1);
+    }
+    expect([turns, fired]).toEqual([[0, ...expected], [50]]);
+  },
+);
