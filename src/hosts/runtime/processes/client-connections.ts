@@ -9,10 +9,12 @@ import type { OwnConnections } from "../node/request-sender.ts";
 import type { ProcessRuntime } from "./process-runtime.ts";
 
 /**
- * More handshakes at a time could overflow a listener's queue, and the kernel repeats a lost attempt only after a second.
+ * The load generators of a run share this many handshakes at a time, because all of them may dial the same listener.
+ * More could overflow its queue, which has 128 places on macOS (XNU: `SOMAXCONN` and `solisten`). An attempt is then lost and
+ * repeated only after a second, or it displaces a half-open connection, which fails (XNU: `tcp_dropdropablreq`).
  * With TLS, thousands would also keep each other waiting until all of them time out.
  */
-const maxHandshakes = 256;
+const maxHandshakesOfRun = 100;
 
 const flag = "--set connections=per-client";
 
@@ -22,6 +24,7 @@ export class ClientConnections implements OwnConnections {
   slots = 1;
   readonly #runtime: Runtime;
   readonly #links: ClientLinks;
+  readonly #maxHandshakes: number;
   readonly #lost = new FrameQueue();
   /** The frames of the connections that wait for their handshake to begin, by `#keyOf`. */
   readonly #waiting = new Map<number, FrameQueue>();
@@ -29,9 +32,10 @@ export class ClientConnections implements OwnConnections {
   #onConnected: (() => void) | null = null;
   #isClosed = false;
 
-  constructor(runtime: Runtime) {
+  constructor(runtime: Runtime, generators: number) {
     this.#runtime = runtime;
     this.#links = runtime.endpoint.clients;
+    this.#maxHandshakes = Math.max(1, Math.floor(maxHandshakesOfRun / generators));
   }
 
   frames(node: number, client: number): FrameQueue {
@@ -72,14 +76,14 @@ export class ClientConnections implements OwnConnections {
   }
 
   #dialWaiting(): void {
-    if (this.#handshakes === maxHandshakes) return;
+    if (this.#handshakes === this.#maxHandshakes) return;
     const { slots } = this;
     for (const [key, frames] of this.#waiting) {
       const [node, slot] = [Math.floor(key / slots), key % slots];
       this.#waiting.delete(key);
       this.#runtime.endpoint.dialClient(node, { slot, slots }, (failure) => this.#onHandshake(node, failure));
       this.#links.frames(node, slot)!.append(frames.takeAll());
-      if (++this.#handshakes === maxHandshakes) return;
+      if (++this.#handshakes === this.#maxHandshakes) return;
     }
   }
 
@@ -125,7 +129,8 @@ export class ClientConnections implements OwnConnections {
   #reportProgress(): void {
     const { size } = this.#links;
     const done = size - this.#handshakes;
-    if (done % maxHandshakes === 0) this.#runtime.report({ type: "prepared", done, count: size + this.#waiting.size });
+    if (done % this.#maxHandshakes === 0)
+      this.#runtime.report({ type: "prepared", done, count: size + this.#waiting.size });
   }
 }
 

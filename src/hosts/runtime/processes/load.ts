@@ -26,7 +26,7 @@ export const serveLoad = async (config: ClusterConfig, number: number): Promise<
     const learners = await loadLearners({ ...settings, protocol: config.protocol, manager: config.manager });
     await runtime.waitForPeers(replicas);
     if (settings !== current) return;
-    connections = settings.connections === "per-client" ? new ClientConnections(runtime) : null;
+    connections = settings.connections === "per-client" ? new ClientConnections(runtime, settings.loads) : null;
     const numbers = new Layout(settings).ranges * settings.loads;
     const send = connections === null ? inFrames(runtime) : overOwnConnections(connections, numbers);
     host = new ClientsHost(runtime, number, settings, workload, send, learners, host?.members);

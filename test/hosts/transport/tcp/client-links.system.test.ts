@@ -33,7 +33,7 @@ const pair = async (slots, limit = Infinity) => {
   };
   const decline = vi.fn<(reason: string) => void>((reason) => refusals.push(reason));
   const runtime = { endpoint: load.endpoint, turn, report() {}, decline };
-  const connections = Object.assign(new ClientConnections(runtime), { slots });
+  const connections = Object.assign(new ClientConnections(runtime, 1), { slots });
   return { replica, load, connections, refusals, decline, addresses };
 };
 
