@@ -60,7 +60,27 @@ describe("Kubernetes", () => {
   });
 });
 
+/** This stand-in calls the next openssl in the path with the defaults of LibreSSL 3.3. */
+const likeLibreSsl = `#!/bin/sh
+case "$*" in req*ec_param_enc:*) ;; req*) set -- "$@" -pkeyopt ec_param_enc:explicit ;; esac
+case "$*" in x509*" -sha"*) ;; x509*) set -- "$@" -sha1 ;; esac
+case "$*" in x509*" -set_serial "* | x509*" -CAcreateserial"*) ;; x509*) exit 1 ;; esac
+PATH=\${PATH#*:} exec openssl "$@"
+`;
+
 describe.runIf(available("openssl", "version"))("certificates.sh", () => {
+  it("names the curve, the digest and a serial number, for which the openssl of macOS has no usable default", () => {
+    const cwd = folderWith();
+    writeFileSync(join(cwd, "openssl"), likeLibreSsl, { mode: 0o755 });
+    const env = { ...process.env, PATH: `${cwd}:${process.env.PATH}` };
+    execFileSync(join(deploy, "certificates.sh"), [".", "host"], { cwd, env });
+    for (const file of ["host/ca.pem", "host/node.pem"]) {
+      const fields = execFileSync("openssl", ["x509", "-in", file, "-noout", "-text"], { cwd, encoding: "utf8" });
+      expect(fields).toContain("ASN1 OID: prime256v1");
+      expect(fields).toContain("ecdsa-with-SHA256");
+    }
+  });
+
   it("makes certificates with which a cluster of this machine runs", async () => {
     const scratch = folderWith();
     execFileSync(join(deploy, "certificates.sh"), [join(scratch, "certificates"), "localhost,127.0.0.1", "elsewhere"]);
