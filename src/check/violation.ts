@@ -44,3 +44,7 @@ export const causeOfSilence = ({ agreement = 0, exactlyOnce }: Examined): string
   agreement > 0 && exactlyOnce === 0
     ? ["commands were committed, but none was executed; call effects.execute for each of them in order"]
     : [];
+
+/** Says when an open request fails the liveness check. A plug-in's time counts from its last reply. */
+export const afterDrain = (isPlugin: boolean): string =>
+  isPlugin ? "30 s after the last reply, although all faults were healed" : "30 s after all faults were healed";

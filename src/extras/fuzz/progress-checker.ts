@@ -105,7 +105,7 @@ export class ProgressChecker {
       const { length } = answered.filter(({ client }) => client % replicas === site);
       if (site !== faulty && length < least)
         return [
-          `${cause}, site ${site} had ${length} replies from ${seconds(from)} to ${seconds(duration)}; expected: at least ${least}`,
+          `${cause}, site ${site} had ${length} ${length === 1 ? "reply" : "replies"} from ${seconds(from)} to ${seconds(duration)}; expected: at least ${least}`,
         ];
     }
     return [];

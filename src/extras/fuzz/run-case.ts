@@ -32,7 +32,7 @@ import { transactionSettingsOf } from "./transactions.ts";
 import type { WalkCase } from "./schema.ts";
 import { workloadIn } from "./workload.ts";
 import { plural } from "../../sdk/core/lists.ts";
-import { causeOfSilence } from "../../check/violation.ts";
+import { afterDrain, causeOfSilence } from "../../check/violation.ts";
 
 /**
  * A checker's report. `liveness` means that requests stayed open although all faults were healed, `exception` that the
@@ -211,7 +211,7 @@ export const prepareCase = (given: Subject, fuzzCase: FuzzCase, hooks: Simulatio
             {
               kind: "liveness",
               detail: [
-                `${late} 30 s after all faults were healed`,
+                `${late} ${afterDrain(subject.isPlugin === true)}`,
                 ...causeOfSilence(outcome.examined),
                 ...(open === 0 && layout.manager !== null ? [] : statusLines(statuses)),
               ].join("\n"),
@@ -274,7 +274,10 @@ const countingBytes = (
     // An error in `sent` would count as one of the sending replica.
     progress(elapsed) {
       hooks.progress?.(elapsed);
-      if (bytes > maxBytes) throw new FloodError(`replicas sent each other ${bytes} bytes in ${elapsed / second} s`);
+      if (bytes > maxBytes)
+        throw new FloodError(
+          `the run was ended after ${elapsed / second} s, because replicas had sent each other ${Math.round(bytes / 1e6)} MB; they probably repeat long messages before the link has carried them`,
+        );
     },
   };
 };

@@ -85,7 +85,7 @@ export const runWalk = (
     (given.short === true || settle(walk, neededCommand)) &&
     walk.violation === undefined
       ? historyFindings(subject, history, trace, given)
-      : { findings: [findingOf(walk)], undecided: 0 };
+      : { findings: [findingOf(walk, subject.isPlugin === true)], undecided: 0 };
   countAbsentReads(history, coverage);
   return {
     findings: withMistakeFirst(subject, history, findings, seed),
@@ -101,9 +101,9 @@ export const runWalk = (
   };
 };
 
-const findingOf = (walk: Walk): Finding => {
+const findingOf = (walk: Walk, isPlugin: boolean): Finding => {
   const { violation } = walk;
-  return violation === undefined ? whyUnsettled(walk) : { kind: violation.check, detail: violation.detail };
+  return violation === undefined ? whyUnsettled(walk, isPlugin) : { kind: violation.check, detail: violation.detail };
 };
 
 /** Returns the step of a scenario that a walk's step counts as, or null if it is no fault. */

@@ -9,7 +9,7 @@ import type { SimulationHooks } from "../../hosts/sim/world.ts";
 import { historyFindings, type Subject } from "../fuzz/run-case.ts";
 import { simulateProtocol, type TestRun } from "./simulation.ts";
 import { plural } from "../../sdk/core/lists.ts";
-import { causeOfSilence } from "../../check/violation.ts";
+import { afterDrain, causeOfSilence } from "../../check/violation.ts";
 
 export interface ConformanceCase {
   readonly name: string;
@@ -99,7 +99,7 @@ export function* checkedRun(
   const open = failed + unknown;
   if (open > 0) {
     yield [
-      `liveness: ${plural(open, "request")} still had no reply 30 s after the load ended and all faults were healed`,
+      `liveness: ${plural(open, "request")} still had no reply ${afterDrain(neededCommand !== undefined)}`,
       ...causeOfSilence(outcome.examined),
       ...statusLines(statuses),
     ].join("\n");

@@ -3,7 +3,7 @@
  * more at each node must be answered, and all replicas must come to the same state.
  */
 import { statusLines, statusText } from "../../check/status-text.ts";
-import { causeOfSilence, type CheckName } from "../../check/violation.ts";
+import { afterDrain, causeOfSilence, type CheckName } from "../../check/violation.ts";
 import {
   firstReplicas,
   membersOf,
@@ -32,8 +32,8 @@ const maxMessages = 300_000;
 export const settle = (walk: Walk, neededCommand?: () => void): boolean => {
   const { nodes, operator, lost, settings } = walk;
   const drains = (unplugs: boolean): boolean => {
-    if (drain(walk, unplugs)) return true;
-    if (neededCommand === undefined || !isAnswered(walk) || !drain(walk, false)) return false;
+    if (drain(walk, unplugs, neededCommand !== undefined)) return true;
+    if (neededCommand === undefined || !isAnswered(walk) || !drain(walk, false, true)) return false;
     neededCommand();
     return true;
   };
@@ -52,13 +52,16 @@ export const settle = (walk: Walk, neededCommand?: () => void): boolean => {
 };
 
 /** Returns why a walk did not settle. */
-export const whyUnsettled = (walk: Walk): { readonly kind: CheckName | "liveness"; readonly detail: string } => {
+export const whyUnsettled = (
+  walk: Walk,
+  isPlugin = false,
+): { readonly kind: CheckName | "liveness"; readonly detail: string } => {
   const { operator, groups } = walk;
   const open = walk.load.busy;
   const group = groups[open[0]?.group ?? 0]!;
   // A flood of messages ends the drain before its time, and is then the fault to look for.
   const flood = walk.sent > maxMessages * groups.length ? `after a flood of ${walk.sent} messages` : null;
-  const when = flood ?? `${drainLimit / second} s after all faults were healed`;
+  const when = flood ?? afterDrain(isPlugin);
   if (open.length > 0 || operator.pending !== null) {
     const what =
       open.length > 0
@@ -82,10 +85,15 @@ export const whyUnsettled = (walk: Walk): { readonly kind: CheckName | "liveness
   return { kind: violation!.check, detail: flood === null ? violation!.detail : `${flood}, ${violation!.detail}` };
 };
 
-/** With `unplugs`, all nodes but a quorum of the new members go away as soon as the open change is answered. */
-const drain = (walk: Walk, unplugs: boolean): boolean => {
+/**
+ * With `unplugs`, all nodes but a quorum of the new members go away as soon as the open change is answered. With `mayBeSlow`, the
+ * time counts from the last reply.
+ */
+const drain = (walk: Walk, unplugs: boolean, mayBeSlow: boolean): boolean => {
   const { clients, nodes, operator } = walk;
-  const [end, maxSent] = [walk.now + drainLimit, walk.sent + maxMessages * walk.groups.length];
+  const maxSent = walk.sent + maxMessages * walk.groups.length;
+  const replies = (): number => sum(clients.map(({ answered }) => answered));
+  let [end, replied] = [walk.now + drainLimit, replies()];
   const wanted = clients.map(({ requests }, client) => requests + (client < nodes.length ? 1 : 0));
   const isOpen = (client: number): boolean => clients[client]!.busy || clients[client]!.requests < wanted[client]!;
   for (let round = 0, retryAt = walk.now, isPlugged = unplugs; walk.now < end && walk.sent <= maxSent;) {
@@ -99,6 +107,7 @@ const drain = (walk: Walk, unplugs: boolean): boolean => {
       walk.apply({ type: "change", replica: members[round % members.length]!, members: membersOf(operator.pending) });
     if (isDue) [round, retryAt] = [round + 1, retryAt + requestTimeout];
     walk.advance(retryAt);
+    if (mayBeSlow && replies() > replied) [end, replied] = [walk.now + drainLimit, replies()];
     if (isPlugged && operator.pending === null) {
       isPlugged = false;
       unplugAllButQuorum(walk);

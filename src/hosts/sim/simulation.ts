@@ -447,14 +447,17 @@ class Simulation implements World {
     const { generator } = this.load;
     const { transmitting } = this.network;
     const transferTime = (): Micros => Math.min(Math.round(this.network.transmitting - transmitting), maxTransferTime);
+    const mayBeSlow = this.hooks.neededCommand !== undefined;
+    let [answered, repliedAt] = [generator.answered, from];
     // Each move or change of members that completes gives the next one, and the new members, their own time.
     const limit = (): Micros =>
       Math.max(
-        from + drainLimit + transferTime(),
+        repliedAt + drainLimit + transferTime(),
         ...[this.moves, ...this.operators].map(({ completedAt }) => completedAt + changeLimit),
       );
     for (let end = from + drainStep; end <= limit(); end += drainStep) {
       this.#runUntil(end);
+      if (mayBeSlow && generator.answered > answered) [answered, repliedAt] = [generator.answered, end];
       if (!this.#isIdle || generator.beginSample()) continue;
       this.#noteAcknowledgements();
       if (this.operators.some(({ operator }) => operator.busy)) continue;

@@ -105,6 +105,9 @@ export interface SimulationHooks {
   /**
    * With this hook, replicas that still differ at the end get one more command, and it is called if they agree after that. A new
    * leader without a no-op commits the entries of earlier terms only with the next command.
+   *
+   * Only plug-ins get this hook. They may be slow, so their time to answer the open requests also counts from the last reply.
+   * No new requests come, so the run still ends.
    */
   readonly neededCommand?: (() => void) | undefined;
   /** This share of the preparation is done, from 0 to 1. */
