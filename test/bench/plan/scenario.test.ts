@@ -3,7 +3,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { loadScenario, scenarioNames, scenarioSummary } from "../../../src/bench/plan/scenario.ts";
+import { planSweep } from "../../../src/bench/sweep/plan.ts";
 import type { Fault } from "../../../src/cluster/faults/scenario.ts";
+import { flagsOf } from "../../support/flags.ts";
+import { simulation } from "../../support/kinds.ts";
+import { simulatedResult } from "../../support/simulated-result.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -138,18 +142,23 @@ describe("the built-in ones", () => {
     "replace-majority": 8,
   };
 
-  test.each(scenarioNames())("%s loads for its cluster, says what happens, and heals what it breaks", (name) => {
-    const { name: own, steps } = loadScenario(
-      name,
-      Array.from({ length: clusters[name] ?? 3 }, (_, site) => `S${site}`),
-      { count: 2, managers: 3 },
-    );
-    expect(own).toBe(name);
-    expect(scenarioSummary(name)).toMatch(/^[^\n]{20,130}$/);
-    // The exceptions are conditions of the whole run, whatever its duration.
-    const last = /-(?:busy|slow)$/.test(name) ? /^(?:slow|delay)$/ : /^(?:heal|restart|replace|members|transfer|move)$/;
-    expect(steps.at(-1)!.fault.type).toMatch(last);
-  });
+  test.each(scenarioNames().filter((name) => name !== "none"))(
+    "%s loads for its cluster, says what happens, and heals what it breaks",
+    (name) => {
+      const { name: own, steps } = loadScenario(
+        name,
+        Array.from({ length: clusters[name] ?? 3 }, (_, site) => `S${site}`),
+        { count: 2, managers: 3 },
+      );
+      expect(own).toBe(name);
+      expect(scenarioSummary(name)).toMatch(/^[^\n]{20,130}$/);
+      // The exceptions are conditions of the whole run, whatever its duration.
+      const last = /-(?:busy|slow)$/.test(name)
+        ? /^(?:slow|delay)$/
+        : /^(?:heal|restart|replace|members|transfer|move)$/;
+      expect(steps.at(-1)!.fault.type).toMatch(last);
+    },
+  );
 
   test.each([
     ["leader-deaf", 31_001, "still send; this ends at 31 s"],
@@ -165,4 +174,13 @@ describe("the built-in ones", () => {
       /ring\.yaml:\d+:\d+: steps\.0\.only\.\d\.\d: no replica "follower3": allowed: /,
     );
   });
+});
+
+test("a sweep can put runs without faults beside a scenario, and they measure the same wait", simulation, async () => {
+  const flags = flagsOf({ topology: "even-20ms", rate: "50" });
+  const typed = new Set(["protocol", "transport", "topology", "rate"]);
+  const { points } = await planSweep({ flags, typed, vary: ["scenario=none,leader-isolated"] }, ".");
+  const [none, isolated] = await Promise.all(points.map(({ plan }) => simulatedResult(plan)));
+  expect(none).toMatchObject({ scenario: "none", faults: { events: [] }, longestWaitMs: expect.closeTo(40, 0) });
+  expect(isolated.longestWaitMs).toBeGreaterThan(1000);
 });
