@@ -81,7 +81,9 @@ export async function flagHint(typed: string, flags: Flags, argv: readonly strin
   if ("no-report" in flags && name === "csv") return " (every result folder has runs.csv)";
   if ("no-report" in flags && ["html", "plot", "report"].includes(name))
     return " (report.html and its plots are written by default)";
-  const synonym = synonymOf(name, flags);
+  // Other tools count their clients with --connections, but ours is an option that takes a word.
+  const isOwnOption = name === "connections" && harnessOptions.connections.parse(value) !== undefined;
+  const synonym = isOwnOption ? undefined : synonymOf(name, flags);
   if (synonym !== undefined) return meant(`--${synonym}`);
   if (["node-count", "time-limit"].includes(name))
     return ` (this command chooses that itself; paxbench run has --${name === "node-count" ? "replicas" : "duration"})`;

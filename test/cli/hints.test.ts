@@ -43,6 +43,8 @@ test.each([
   ["run --rtt 30", "--topology even-30ms"],
   ["run --value-size 4KiB", "--set valueBytes=4KiB"],
   ["run --election-timeout 300", "--set electionTimeout=300"],
+  ["run --connections per-client", "--set connections=per-client"],
+  ["run --connections 50", "--clients"],
   ["run --crash", "--scenario leader-crash"],
   ["run --csv", "runs.csv"],
   ["run --duraton 3s", "--duration"],

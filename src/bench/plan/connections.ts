@@ -13,7 +13,7 @@ const flag = "--set connections=per-client";
 export const requireTcp = (value: string | undefined, transport: Transport): void => {
   if (value === undefined || transport === "tcp") return;
   const given = `--set connections=${value}`;
-  const message = `${given}: --transport ${transport} has no connections; allowed with --transport tcp`;
+  const message = `${given}: ${transport === "sim" ? "a simulation has" : "threads have"} no connections; allowed in run, sweep and saturate with --transport tcp`;
   throw new NeedsFlags(message, { transport: "tcp" }, given);
 };
 

@@ -196,7 +196,7 @@ export const harnessOptions: Options<HarnessOptions> = {
   split: oneOf(
     "always",
     splits,
-    'whether leaderless protocols batch requests on contended keys apart from the others, which saves the others a round trip. The value "never" uses less CPU time in a LAN with equal delays, and "auto" is the same as "always". --set PROTOCOL.split=VALUE sets it for one protocol',
+    'whether leaderless protocols batch requests on contended keys apart from the others, which saves the others a round trip. The value "never" uses less CPU time in a LAN with equal delays and shared connections, and "auto" is the same as "always". --set PROTOCOL.split=VALUE sets it for one protocol',
   ),
   connections: oneOf(
     "shared",

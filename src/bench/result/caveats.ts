@@ -308,7 +308,7 @@ export function splitNote(series: readonly NamedRuns[]): string[] {
   const whole = series.flatMap(({ name, runs }) => (runs.some((run) => run.splitsBatches === false) ? name : []));
   const example = whole.length === 0 ? "" : `, as in ${whole.join(", ")},`;
   return [
-    `in ${names.join(", ")}, requests for hot keys go into batches of their own, which costs CPU time. With --set split=never${example} all requests share their batches, but one slow replica then holds up all keys`,
+    `in ${names.join(", ")}, requests for hot keys go into batches of their own, which costs CPU time if clients share connections. With --set split=never${example} all requests share their batches, but one slow replica then holds up all keys`,
   ];
 }
 
