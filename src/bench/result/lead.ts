@@ -61,7 +61,7 @@ export interface Sample {
 export const notable = 0.05;
 /** The smallest relative difference that counts between single live runs with low latency, or between simulations whose clients send in lockstep. */
 export const shownByOne = 0.2;
-/** The machine adds a few varying ms. From this latency on they matter less, so a smaller margin is enough; see docs/accuracy.md. */
+/** The machine adds a few varying ms. From this latency on they matter less, so a smaller margin is enough; see test/benchmarks/README.md. */
 export const betweenRegions = { latencyMs: 50, margin: 0.1 };
 /** Slowed replicas model machines of their own only within this error; see docs/accuracy.md. */
 export const slowCoreError = 0.12;
@@ -232,7 +232,7 @@ function distancesDecide(measure: Metric, run: RunResult): boolean {
   return !isLocal && waitsForDistances(run) && !noiseMatters(run);
 }
 
-/** The machine adds about this many times the mean lateness of the links to a request; see docs/accuracy.md. */
+/** The machine adds about this many times the mean lateness of the links to a request; see test/benchmarks/README.md. */
 const latenessesPerRequest = 10;
 
 /** Other programs can only delay a run, and the lateness of its links shows by how much they did. */
