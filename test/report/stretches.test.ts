@@ -130,7 +130,8 @@ sampled(test, seedGroups(60, 200))(
         column.slice(0, versus?.length).map((value, protocol) => ({ value, letter: letters[protocol] })),
       );
       try {
-        const aboutOthers = texts.at(-1).includes(" than both") ? texts.pop() : "";
+        const pair = " than both Protocol A and Protocol B";
+        const aboutOthers = texts.at(-1).includes(pair) ? texts.pop().replace(pair, "") : "";
         expect(new Set(lettersIn(aboutOthers))).toEqual(new Set(versus ? aheadOfPair(table, isMore) : []));
         if (aboutOthers !== "") kinds.add("others");
         const named = texts.slice(0, maxStretches).map((text) => pointsIn(text, table.length));

@@ -98,7 +98,7 @@ export const agreementTable = (table: string, { figures, incomplete }: Reproduct
 
 const leaders = "MultiPaxos,Omni-Paxos,Raft";
 
-/** Returns, for example, "EPaxos up to 10 % conflicts, then the leaders". */
+/** Returns, for example, "EPaxos up to 10 % conflicts, otherwise the leaders". */
 function winnersIn(result: ResultFile): string {
   if (result.incomplete || result.runs.some(({ violations }) => violations.length > 0))
     throw new Error("incomplete or failed runs");
@@ -108,14 +108,14 @@ function winnersIn(result: ResultFile): string {
   const winners = standings(answersOf(result)[0]!.metric.measure, points).map(({ best, behind, doubt }) => {
     if (doubt !== null) throw new Error(`no winner: ${doubt.verdict}`);
     const names = best.map(({ name }) => name).sort();
-    return behind.length === 0 ? "all level" : String(names) === leaders ? "the leaders" : list(names);
+    return behind.length === 0 ? "a tie" : String(names) === leaders ? "the leaders" : list(names);
   });
   const changes = points.flatMap((point, at) =>
     at + 1 < points.length && winners[at] !== winners[at + 1]
       ? `${winners[at]} ${upTo(key, shownValue(point), result.runs)}`
       : [],
   );
-  return changes.length === 0 ? `always ${winners[0]}` : [...changes, winners.at(-1)].join(", then ");
+  return changes.length === 0 ? `always ${winners[0]}` : `${changes.join(", then ")}, otherwise ${winners.at(-1)}`;
 }
 
 /** Runs `command` with the flags in each row's second column, and writes the winners into the third. */

@@ -15,6 +15,7 @@ export const isTooSmallForSlowPath = ({ alwaysFast, replicas }: RunResult): bool
 export function fastPathNotes(
   series: readonly NamedRuns[],
   applies: (run: RunResult) => boolean = () => true,
+  advises = true,
 ): string[] {
   const found = series.flatMap(({ name, runs }) => {
     const explained = runs.filter((run) => run.alwaysFast !== undefined && applies(run));
@@ -26,8 +27,8 @@ export function fastPathNotes(
     const names = own.map(({ name }) => name);
     if (series.some(({ name, runs }) => names.includes(name) && runs.some(usedSlowPath)))
       return `${names.join(", ")}: some runs were always on the fast path, because ${because}`;
-    const remedy = remedyFor(own.map(({ run }) => run));
-    return `${names.join(", ")}: always on the fast path, because ${because}. To see the slow path, use ${remedy}`;
+    const remedy = advises ? `. To see the slow path, use ${remedyFor(own.map(({ run }) => run))}` : "";
+    return `${names.join(", ")}: always on the fast path, because ${because}${remedy}`;
   });
 }
 

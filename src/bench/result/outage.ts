@@ -55,12 +55,10 @@ function spansOf({ faults }: Pick<RunResult, "faults">) {
   });
 }
 
-export interface UnservedSite {
+export interface UnservedSite extends Outage {
   readonly site: string;
   /** This is false if the fault had the site's own replica as its target. */
   readonly healthy: boolean;
-  /** The longest wait of its clients, or their time without a reply if some never got one. */
-  readonly ms: number;
 }
 
 /**
@@ -71,20 +69,24 @@ export function unservedSites(run: RunResult): UnservedSite[] {
   // Of several steps that end together, the last one completes the fault.
   const beginnings = new Map(spansOf(run).flatMap(({ atMs, endMs, isEnd }) => (isEnd ? [] : [[endMs, atMs]])));
   const all = Array.from(beginnings, ([endMs, fromMs]) => ({ fromMs, toMs: Math.min(endMs, run.durationMs) }));
-  // A shorter fault may end before a sound failover does.
-  const faults = all.filter((fault) => lengthOf(fault) > Math.max(shortestMs, ...detectionTimesOf(run)));
-  if (faults.length === 0) return [];
   return run.sites.flatMap(({ site, healthy, stalls, longestStallMs, unanswered, latencyMs: { response } }) => {
-    const ms = unanswered ? (longestStallMs ?? run.durationMs) : response.max;
-    const isSilent = (fault: Span): boolean =>
-      ms >= lengthOf(fault) / 2 && stalls!.some((stall) => coversSecondHalf(stall, fault));
+    // A shorter fault may end before a sound failover does. No failover helps clients that stay with the failed replica.
+    const failovers = !healthy && run.options["ask"] === "own" ? [] : detectionTimesOf(run);
+    const faults = all.filter((fault) => lengthOf(fault) > Math.max(shortestMs, ...failovers));
+    if (faults.length === 0 || healthy === undefined) return [];
+    const waitMs = unanswered ? (longestStallMs ?? run.durationMs) : response.max;
+    const isLong = (fault: Span): boolean => waitMs >= lengthOf(fault) / 2;
+    const stall = stalls?.findLast((one) => faults.some((fault) => isLong(fault) && coversSecondHalf(one, fault)));
     // An older result does not say when a site was silent, so silence and wait must be almost as long as the longest fault.
-    const isUnserved = stalls
-      ? faults.some(isSilent)
-      : Math.min(ms, longestStallMs ?? ms) >= 0.9 * Math.max(...faults.map(lengthOf));
-    return isUnserved && healthy !== undefined ? { site, healthy, ms } : [];
+    const wasSilent = Math.min(waitMs, longestStallMs ?? waitMs) >= 0.9 * Math.max(...faults.map(lengthOf));
+    if (stalls ? stall === undefined : !wasSilent) return [];
+    const recovered = stall === undefined || stall.toMs < run.durationMs;
+    return { site, healthy, recovered, ms: recovered ? waitMs : Math.min(waitMs, lengthOf(stall)) };
   });
 }
+
+const worstOf = (outages: readonly Outage[]): Outage | null =>
+  outages.toSorted((a, b) => +a.recovered - +b.recovered || b.ms - a.ms)[0] ?? null;
 
 type Span = Readonly<Record<"fromMs" | "toMs", number>>;
 
@@ -96,8 +98,8 @@ const coversSecondHalf = (stall: Span, fault: Span): boolean =>
 
 /** Every protocol may leave the site of a failed replica unserved, so only a healthy site makes an outage. */
 function partialOutage(run: RunResult): Outage | null {
-  const waits = unservedSites(run).flatMap(({ healthy, ms }) => (healthy ? ms : []));
-  return waits.length === 0 ? null : { ms: Math.max(...waits), recovered: true, isPartial: true };
+  const worst = worstOf(unservedSites(run).filter(({ healthy }) => healthy));
+  return worst && { ms: worst.ms, recovered: worst.recovered, isPartial: true };
 }
 
 /** Returns the longest silence that covered the second half of a fault or of the time after it, or null if there was none. */
@@ -123,5 +125,5 @@ function totalOutage({ timeline: { windowMs, completed }, openLoop, ...run }: Ru
     const isSilent = 2 * (to! - stopped) >= to! - from! && silentMs >= shortestMs && missed >= fewestMissed;
     return isSilent ? { ms, recovered: resumed >= 0 } : [];
   });
-  return outages.toSorted((a, b) => +a.recovered - +b.recovered || b.ms - a.ms)[0] ?? null;
+  return worstOf(outages);
 }

@@ -8,17 +8,19 @@ import { hasStopped } from "./rank.ts";
 import type { Sentence } from "./sentences.ts";
 import { list, phrase } from "./words.ts";
 
+const untilEnd = (recovered: boolean): string => `until the ${recovered ? "fault" : "run"} ended`;
+
 /** Returns what a run did not serve, and for how long. */
 function lapsesOf(run: RunResult): { readonly what: string; readonly ms: number }[] {
   const outage = outageIn(run);
   if (outage !== null && !outage.isPartial)
-    return [{ what: `Stopped serving until the ${outage.recovered ? "fault" : "run"} ended`, ms: outage.ms }];
+    return [{ what: `Stopped serving ${untilEnd(outage.recovered)}`, ms: outage.ms }];
   return Array.from(
     Map.groupBy(unservedSites(run), ({ healthy }) => healthy),
     ([healthy, own]) => {
       const sites = `${own.length > 1 ? "sites" : "site"} ${list(own.map(({ site }) => site))}`;
       const what = healthy
-        ? `Stopped serving the healthy ${sites} until the fault ended`
+        ? `Stopped serving the healthy ${sites} ${untilEnd(own.every(({ recovered }) => recovered))}`
         : `Left the ${sites} unserved while the fault hit ${own.length > 1 ? "their replicas" : "its replica"}`;
       return { what, ms: Math.max(...own.map(({ ms }) => ms)) };
     },

@@ -47,10 +47,11 @@ export function aboutOthers(metric: Metric, axis: readonly Standing[], isInPair:
     Map.groupBy(wins, ({ name }) => name),
     ([name, own]) => ({ name, place: placeOf(pointsIn(own), pointsIn(axis)) }),
   );
+  const rivals = list(distinct(axis.flatMap(({ point }) => namesOf(point.entries.filter(isInPair)))));
   const clauses = Array.from(
     Map.groupBy(places, ({ place }) => place),
     ([place, own], at) => {
-      const claim = `${own.length > 1 ? "have" : "has"} a ${comparatives[metric.best]} ${metric.noun} than both`;
+      const claim = `${own.length > 1 ? "have" : "has"} a ${comparatives[metric.best]} ${metric.noun} than both ${rivals}`;
       const names = list(own.map(({ name }) => name));
       return at === 0 ? phrase(names, claim, place) : phrase(`so ${own.length > 1 ? "do" : "does"}`, names, place);
     },

@@ -41,11 +41,11 @@ const syncsTwice = ({ environment, options }: RunResult): boolean =>
   environment.durability === "fsync" && options["fastCommit"] === "durable";
 
 /** The second sync can decide a comparison with protocols that do not have it. */
-export function secondSync(runs: readonly RunResult[]): string[] {
+export function secondSync(runs: readonly RunResult[], advises: boolean): string[] {
   const own = runs.filter(syncsTwice);
   if (own.length === 0 || runs.every(({ protocol }) => own.some((run) => run.protocol === protocol))) return [];
   return [
-    `In our ${titlesOf(own)}, a write syncs twice, so that a restarted replica cannot forget a commit and block the others. For the paper's rule, which syncs once, use --set fastCommit=told.`,
+    `In paxbench's ${titlesOf(own)}, a write syncs twice, so that a restarted replica cannot forget a commit and block the others. With ${advises ? "--set " : ""}fastCommit=told, it syncs once, as in the protocol's paper.`,
   ];
 }
 

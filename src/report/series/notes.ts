@@ -98,7 +98,7 @@ export function notesOn(series: readonly NamedRuns[], reading: Reading = {}): No
     ...at("assumption", unusedNotes(series)),
     ...detection.map((text) => ({ level: "assumption", text, long: `${reaction}; so ${differentTimes}` }) as const),
     ...at("assumption", routingNotes(series), poorLeader(runs, advises), noBatching(runs), unequalOptions(unequal)),
-    ...at("assumption", secondSync(runs)),
+    ...at("assumption", secondSync(runs, advises)),
     ...doubtsOn(series, advises),
     ...at(
       "remark",
@@ -113,7 +113,8 @@ export function notesOn(series: readonly NamedRuns[], reading: Reading = {}): No
     ...toleranceNote(series, isSweep),
     ...at("term", traitorNotes(series), degradedNote(series), execNotes(series), generatorsNote(series)),
     ...at(isSweep ? "detail" : "term", detection.length > 0 ? [] : reactionNote(series), multicastNote(series)),
-    ...at("detail", fastPathNotes(series, isDetail), quorumNote(series), lockstepNote(series)),
+    ...at("detail", fastPathNotes(series, isDetail, !isSweep || runs.some(variesConflicts))),
+    ...at("detail", quorumNote(series), lockstepNote(series)),
   ];
 }
 

@@ -89,7 +89,10 @@ const toleranceLine = (runs: readonly Tolerant[]): string[] => {
     .map(([replicas, own]) => {
       const groups = [...Map.groupBy(own, ({ toleratedFailures }) => toleratedFailures ?? Infinity)]
         .sort(([a], [b]) => a - b)
-        .map(([f, some]) => `f=${f === Infinity ? "?" : f} (${distinct(some.map((run) => run.protocol)).join(", ")})`);
+        .map(([f, some]) => {
+          const names = distinct(some.map((run) => run.protocol)).join(", ");
+          return `f=${f === Infinity ? "?" : f} (${names}${f === 0 ? `: ${spokenTolerance("0")}` : ""})`;
+        });
       return `${groups.join(", ")}${sizes.length > 1 ? ` of ${replicas} replicas` : ""}`;
     });
   return parts.length === 0 ? [] : [`tolerated failures differ: ${parts.join("; ")}`];

@@ -109,7 +109,7 @@ test.each([
 });
 
 test.each([
-  ["ring", { recovered: true, isPartial: true }],
+  ["ring", { recovered: false, isPartial: true, ms: expect.closeTo(3000, -2) }],
   ["leader-crash", null],
 ])("whether a healthy site of MultiPaxos waits throughout %s", simulation, async (scenario, expected) => {
   const flags = {
@@ -121,7 +121,7 @@ test.each([
     duration: "4s",
   };
   const result = await simulatedResult(await planOf(flagsOf(flags), "."));
-  expect(outageIn(result)).toEqual(expected && { ...expected, ms: result.longestWaitMs });
+  expect(outageIn(result)).toEqual(expected);
 });
 
 test.each([
@@ -162,13 +162,28 @@ test.each([
   ["of an older result, with a wait almost as long as the fault", { longestStallMs: 4100, max: 3900 }, 3900],
   ["of an older result, with a shorter wait", { longestStallMs: 4100, max: 2900 }, undefined],
 ])("a site %s is unserved for %s ms", (_, figures, ms) =>
-  expect(unservedSites(withFirstSite(figures))).toEqual(ms ? [{ site: "Virginia", healthy: true, ms }] : []),
+  expect(unservedSites(withFirstSite(figures))).toMatchObject(ms ? [{ site: "Virginia", healthy: true, ms }] : []),
 );
 
 test("a site is also unserved if it is silent for the shorter of two faults", () => {
   const one = withFirstSite({ ...silent(990, 3050), max: 2040 });
   const events = [crash(1000), restart(3000), crash(4000), restart(9900)];
   expect(unservedSites({ ...one, faults: { ...one.faults, events } })).toMatchObject([{ site: "Virginia" }]);
+});
+
+test("a site that is silent to the end has not recovered, and its wait after the run does not count", () => {
+  const one = withFirstSite({ ...silent(1000, 10_000), max: 14_000 });
+  const lasting = { ...one, faults: { ...one.faults, events: [crash(1000), restart(15_000)] } };
+  expect(outageIn(lasting)).toEqual({ ms: 9000, recovered: false, isPartial: true });
+});
+
+test.each([
+  ["own", ["A"]],
+  ["nearest", []],
+])("with ask=%s, a crash no longer than Raft's failover leaves %j unserved", simulation, async (ask, sites) => {
+  const flags = { topology: "even-10ms", scenario: "leader-crash", rate: "200", duration: "3s", set: [`ask=${ask}`] };
+  const result = await simulatedResult(await planOf(flagsOf({ ...flags, protocol: ["raft"] }), "."));
+  expect(unservedSites(result).flatMap(({ site, healthy }) => (healthy ? [] : site))).toEqual(sites);
 });
 
 test("a slow failover under a light load is no outage", simulation, async () => {
