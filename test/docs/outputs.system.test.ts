@@ -16,7 +16,10 @@ const quotes = pages
     }),
   );
 
-const inTerminal = ["--import", "data:text/javascript,process.stdout.isTTY = true; process.stdout.columns = 80"];
+const inTerminal = [
+  "--import",
+  "data:text/javascript,Object.assign(process.stdout, { isTTY: true, columns: 80, getWindowSize: () => [80, 24] })",
+];
 
 /** A quote may wrap and align its lines differently. In a live run, every number may differ too. */
 const comparable = (text, isLive) =>
