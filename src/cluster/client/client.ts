@@ -132,6 +132,11 @@ export class Client extends Session {
     return [this];
   }
 
+  /** The number of replies so far, including those to the steps of transactions. */
+  get replies(): number {
+    return this.lanes.reduce((all, lane) => (lane === this ? all : all + lane.answered), this.answered);
+  }
+
   /** See `Session.acknowledged`. A group without partitions has only range 0. */
   acknowledgedBy(_range: RangeId): number {
     return this.acknowledged;

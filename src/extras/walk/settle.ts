@@ -21,6 +21,7 @@ import type { Walk } from "./walk.ts";
 import { plural, sum } from "../../sdk/core/lists.ts";
 
 const drainLimit: Micros = 30 * second;
+const slowLimit = 600 * second;
 const requestTimeout: Micros = 2 * second;
 /** A walk that sends more messages than this for each group will not settle. A correct protocol sends about a hundredth of it. */
 const maxMessages = 300_000;
@@ -92,7 +93,8 @@ export const whyUnsettled = (
 const drain = (walk: Walk, unplugs: boolean, mayBeSlow: boolean): boolean => {
   const { clients, nodes, operator } = walk;
   const maxSent = walk.sent + maxMessages * walk.groups.length;
-  const replies = (): number => sum(clients.map(({ answered }) => answered));
+  const replies = (): number => sum(clients.map((client) => client.replies));
+  const latest = walk.now + slowLimit;
   let [end, replied] = [walk.now + drainLimit, replies()];
   const wanted = clients.map(({ requests }, client) => requests + (client < nodes.length ? 1 : 0));
   const isOpen = (client: number): boolean => clients[client]!.busy || clients[client]!.requests < wanted[client]!;
@@ -107,7 +109,7 @@ const drain = (walk: Walk, unplugs: boolean, mayBeSlow: boolean): boolean => {
       walk.apply({ type: "change", replica: members[round % members.length]!, members: membersOf(operator.pending) });
     if (isDue) [round, retryAt] = [round + 1, retryAt + requestTimeout];
     walk.advance(retryAt);
-    if (mayBeSlow && replies() > replied) [end, replied] = [walk.now + drainLimit, replies()];
+    if (mayBeSlow && replies() > replied) [end, replied] = [Math.min(walk.now + drainLimit, latest), replies()];
     if (isPlugged && operator.pending === null) {
       isPlugged = false;
       unplugAllButQuorum(walk);

@@ -448,7 +448,8 @@ class Simulation implements World {
     const { transmitting } = this.network;
     const transferTime = (): Micros => Math.min(Math.round(this.network.transmitting - transmitting), maxTransferTime);
     const mayBeSlow = this.hooks.neededCommand !== undefined;
-    let [answered, repliedAt] = [generator.answered, from];
+    let [answered, repliedAt] = [0, from];
+    const replies = () => generator.clients.reduce((all, { replies }) => all + replies, 0);
     // Each move or change of members that completes gives the next one, and the new members, their own time.
     const limit = (): Micros =>
       Math.max(
@@ -457,7 +458,7 @@ class Simulation implements World {
       );
     for (let end = from + drainStep; end <= limit(); end += drainStep) {
       this.#runUntil(end);
-      if (mayBeSlow && generator.answered > answered) [answered, repliedAt] = [generator.answered, end];
+      if (mayBeSlow && end < from + 600 * second && replies() > answered) [answered, repliedAt] = [replies(), end];
       if (!this.#isIdle || generator.beginSample()) continue;
       this.#noteAcknowledgements();
       if (this.operators.some(({ operator }) => operator.busy)) continue;

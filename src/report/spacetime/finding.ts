@@ -23,7 +23,7 @@ const checks: Readonly<Record<CheckName, readonly [meaning: string, help?: strin
   leaders: ["one ballot or term had two leaders"],
   invariants: ["an invariant was broken, or the code threw an exception"],
   liveness: [
-    "the cluster stopped making progress",
+    "the cluster did not finish its work in time",
     "Check that lost messages are sent again, and that timers are set again after they fire and after a restart.",
   ],
 };
