@@ -98,7 +98,7 @@ export const agreementTable = (table: string, { figures, incomplete }: Reproduct
 
 const leaders = "MultiPaxos,Omni-Paxos,Raft";
 
-/** Returns, for example, "EPaxos up to 10 % conflicts, otherwise the leaders". */
+/** Returns, for example, "up to 10 % conflicts: EPaxos; otherwise the leaders". */
 function winnersIn(result: ResultFile): string {
   if (result.incomplete || result.runs.some(({ violations }) => violations.length > 0))
     throw new Error("incomplete or failed runs");
@@ -112,10 +112,10 @@ function winnersIn(result: ResultFile): string {
   });
   const changes = points.flatMap((point, at) =>
     at + 1 < points.length && winners[at] !== winners[at + 1]
-      ? `${winners[at]} ${upTo(key, shownValue(point), result.runs)}`
+      ? `${upTo(key, shownValue(point), result.runs)}: ${winners[at]}`
       : [],
   );
-  return changes.length === 0 ? `always ${winners[0]}` : `${changes.join(", then ")}, otherwise ${winners.at(-1)}`;
+  return changes.length === 0 ? `always ${winners[0]}` : `${changes.join("; ")}; otherwise ${winners.at(-1)}`;
 }
 
 /** Runs `command` with the flags in each row's second column, and writes the winners into the third. */
