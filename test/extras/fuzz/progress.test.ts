@@ -95,7 +95,7 @@ test("the suite passes such a plug-in with a remark", simulation, async () => {
   const remarks: string[] = [];
   const cases = await protocolSuite(wasteful.protocol, { onRemark: (remark) => remarks.push(remark) });
   await cases.find(({ name }) => name.endsWith("links that a few long values fill"))!.run();
-  expect(remarks).toContainEqual(expect.stringMatching(/^progress: replicas sent each other \d+ bytes/));
+  expect(remarks).toContainEqual(expect.stringMatching(/^progress: .* replicas had sent each other \d+ MB/));
 });
 
 test("a flood does not hide a violation of safety", simulation, async () => {
