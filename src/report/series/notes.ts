@@ -118,9 +118,11 @@ export function notesOn(series: readonly NamedRuns[], reading: Reading = {}): No
   ];
 }
 
-/** Conflicts depend on the workload, and on how many requests are under way. */
+/** Conflicts depend on the workload, on how many requests are under way, and on how long those take between the sites. */
 const variesConflicts = ({ varied = {}, workload }: RunResult): boolean =>
-  [...Object.keys(workload), "workload", "replicas", ...loadKeys].some((key) => Object.hasOwn(varied, key));
+  [...Object.keys(workload), "workload", "replicas", "sites", "topology", ...loadKeys].some((key) =>
+    Object.hasOwn(varied, key),
+  );
 
 const differentTimes = "the protocols react to a failure at different times";
 
