@@ -55,7 +55,7 @@ export const cpuOf = (
 };
 
 /** Leaves out disks and links that took no time. */
-export const ioOf = (io: IoUsage | undefined, window: Micros): Pick<RunResult, "disks" | "links"> => {
+export const ioOf = (io: IoUsage | undefined, window: Micros): Pick<RunResult, "disks" | "links" | "cards"> => {
   const disks = (io?.disks ?? []).flatMap((disk, replica) =>
     disk === null || disk.busy === 0
       ? []
@@ -64,7 +64,12 @@ export const ioOf = (io: IoUsage | undefined, window: Micros): Pick<RunResult, "
   const links = (io?.links ?? []).flatMap((row, from) =>
     row.flatMap((time, to) => (time === 0 ? [] : [{ from, to, utilization: share(time, window) }])),
   );
-  return { ...(disks.length > 0 && { disks }), ...(links.length > 0 && { links }) };
+  const cards = (io?.cards ?? []).map(({ sending, receiving }, replica) => ({
+    replica,
+    sending: share(sending, window),
+    receiving: share(receiving, window),
+  }));
+  return { ...(disks.length > 0 && { disks }), ...(links.length > 0 && { links }), ...(cards.length > 0 && { cards }) };
 };
 
 const share = (part: number, whole: number): number => (whole === 0 ? 0 : rounded(part / whole));

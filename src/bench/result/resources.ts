@@ -57,6 +57,14 @@ export interface LinkResult {
   readonly utilization: number;
 }
 
+/** The network card of a simulated replica in the measured window. */
+export interface CardResult {
+  readonly replica: number;
+  /** These two are the bytes of one direction, as a share of what the card can carry. Above 1 its queue grows. */
+  readonly sending: number;
+  readonly receiving: number;
+}
+
 /**
  * What bounded the throughput of a run. `latency` means that no resource was saturated, and `unknown` that more load may
  * add much or little.

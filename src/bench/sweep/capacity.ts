@@ -22,8 +22,9 @@ export function capacityWarning(jobs: readonly SweepJob[], measure?: string): st
   );
 }
 
-const isUnbounded = ({ transport, costs, topology, scenario }: Plan): boolean =>
+const isUnbounded = ({ transport, costs, topology, harness, scenario }: Plan): boolean =>
   transport === "sim" &&
   costs === null &&
   topology?.mbps === undefined &&
+  harness.nicMbps === 0 &&
   !scenario?.steps.some(({ fault }) => fault.type === "slow");

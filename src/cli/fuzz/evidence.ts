@@ -82,10 +82,12 @@ const conditionsOf = (kept: Traced["kept"]): string => {
       : "",
   ].join("");
   if ("run" in kept) {
-    const { rttMs, jitter, sync, mbps, packetLoss } = kept.run;
+    const { rttMs, jitter, sync, mbps, nicMbps, syncBlocks, packetLoss } = kept.run;
     const loss = packetLoss === undefined ? "" : `, packetLoss=${packetLoss}`;
     const bandwidth = mbps === undefined ? "" : `, ${mbps.toFixed(1)} Mbit/s`;
-    return `round trips of ${spanOf(rttMs)} ms${bandwidth}${loss}, jitter up to ${jitter / 1000} ms, disk sync ${sync / 1000} ms${drawn}`;
+    const cards = nicMbps === undefined ? "" : `, network cards of ${nicMbps.toFixed(1)} Mbit/s`;
+    const disk = `disk sync ${sync / 1000} ms${syncBlocks === true ? ", during which a replica waits" : ""}`;
+    return `round trips of ${spanOf(rttMs)} ms${bandwidth}${cards}${loss}, jitter up to ${jitter / 1000} ms, ${disk}${drawn}`;
   }
   const { steps, short = false } = kept.walk;
   return `${steps.length} random steps${short ? "" : ", then all faults are healed"}${drawn}`;

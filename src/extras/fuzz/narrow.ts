@@ -1,6 +1,7 @@
 /**
  * The mode `narrow` is a seed's run of the mode `time`, with limited bandwidth, long values and a slow replica on top.
- * In some runs the clients ask the leader, so that their requests cross those links too.
+ * In some runs the clients ask the leader, so that their requests cross those links too. In some, each replica has one
+ * network card, and in some it waits for its syncs.
  */
 import { millisecond, second } from "../../sdk/core/ids.ts";
 import { createRandom } from "../../sdk/core/random.ts";
@@ -32,9 +33,14 @@ export const narrowed = ({ workload }: Subject, given: FuzzCase, hasSlowReplica:
     hasSlowReplica ? [slow, ...steps].sort((a, b) => a.at - b.at) : steps;
   // A model and a user's machine depend on their own values.
   const keepsValues = workload.model !== undefined || machineIn(workload) !== undefined;
+  const mbps = (8 * replicas * clients * Math.max(bytes, shortestReckoned)) / round;
+  const machine = createRandom(seed, "fuzz machine");
   return {
     ...given,
-    mbps: (8 * replicas * clients * Math.max(bytes, shortestReckoned)) / round,
+    mbps,
+    // The card is narrower than a replica's links together, but a round of values still passes it within the usual timeouts.
+    ...(machine.below(2) === 0 && { nicMbps: (mbps * replicas) / 2 }),
+    ...(machine.below(3) === 0 && { syncBlocks: true }),
     ...(createRandom(seed, "fuzz ask").below(3) === 0 && { ask: "leader" as const }),
     mix: keepsValues ? given.mix : { ...mix, bytes },
     faults: withSlow(given.faults),

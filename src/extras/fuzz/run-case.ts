@@ -109,13 +109,14 @@ export const runCase = (subject: Subject, fuzzCase: FuzzCase, hooks: SimulationH
   }
 };
 
-const networkOf = ({ rttMs, mbps, jitter, packetLoss, course, revision }: FuzzCase) => ({
+const networkOf = ({ rttMs, mbps, nicMbps, jitter, packetLoss, course, revision }: FuzzCase) => ({
   topology: {
     name: "fuzz",
     sites: rttMs.map((_, site) => `S${site}`),
     rttMs,
     ...(mbps !== undefined && { mbps: rttMs.map((row) => row.map(() => mbps)) }),
   },
+  nicMbps,
   jitter,
   packetLoss,
   course,
@@ -163,6 +164,7 @@ export const prepareCase = (given: Subject, fuzzCase: FuzzCase, hooks: Simulatio
     shortestTurn: steady?.interval ?? (gateways === undefined ? shortestTurn : turnBesideGateways),
     ...networkOf(fuzzCase),
     sync,
+    syncBlocks: fuzzCase.syncBlocks,
     compacts: true as const,
     batch,
     split,

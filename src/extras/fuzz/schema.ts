@@ -136,6 +136,8 @@ export const timedCase = fields({
     down: whole,
   }).optional(),
   packetLoss: count.max(maxPacketLoss).optional(),
+  nicMbps: count.positive().optional(),
+  syncBlocks: z.boolean().optional(),
   jitter: count,
   sync: count,
   duration: count,

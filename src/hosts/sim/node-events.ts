@@ -27,6 +27,8 @@ export const nodeEvent = {
   started: 12,
   /** The payload is an input for the node's agent. */
   agent: 13,
+  /** With `syncBlocks`, the next sync may begin once the node has taken this input. */
+  maySync: 14,
 } as const;
 
 const typeBits = 4;

@@ -28,8 +28,8 @@ export class RecordedPath extends Path {
     return this.#path.copies();
   }
 
-  override arrival(now: Micros, bytes: number): Micros {
-    const arrival = this.#path.arrival(now, bytes);
+  override arrival(now: Micros, bytes: number, inCards?: Micros): Micros {
+    const arrival = this.#path.arrival(now, bytes, inCards);
     this.times.at(-1)!.push(arrival - now);
     return arrival;
   }
@@ -68,9 +68,9 @@ export class PlayedPath extends Path {
     return copies === 2 && duplicate > 0 ? 2 : 1;
   }
 
-  override arrival(now: Micros, bytes: number): Micros {
+  override arrival(now: Micros, bytes: number, inCards?: Micros): Micros {
     const time = this.#times[this.#sent - 1]?.[this.#copy++];
-    const arrival = time === undefined ? super.arrival(now, bytes) : now + time;
+    const arrival = time === undefined ? super.arrival(now, bytes, inCards) : now + time;
     return this.condition.reorder > 0 ? arrival : (this.#lastInOrder = Math.max(arrival, this.#lastInOrder));
   }
 

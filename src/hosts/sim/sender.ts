@@ -25,7 +25,7 @@ export class Sender {
   }
 
   send(to: NodeId, group: GroupId, frame: Slice): void {
-    const { queue, nodes, causes } = this.#world;
+    const { queue, network, nodes, causes } = this.#world;
     const { path, session } = this.#links[to]!;
     const bytes = frame.end - frame.start;
     this.#recorder.sent(bytes);
@@ -38,7 +38,9 @@ export class Sender {
     const contents = causes?.cargo[group]!.ofFrame(frame);
     if (contents !== undefined && this.#recorder.isOpen) causes!.explainer.sent(contents.type, bytes);
     for (const node = nodes[to]!; copies > 0; copies--) {
-      const arrival = path.arrival(queue.now, bytes);
+      // A node that is down has no connection, so frames for it take no share of the sender's card.
+      const inCards = network.cards && node.up ? network.passCards(this.#self, to, path, queue.now, bytes) : 0;
+      const arrival = path.arrival(queue.now, bytes, inCards);
       const receiver = causes?.sendFrame(node, contents!, { to: node, queued: path.queued, arrival }) ?? node;
       queue.push(arrival, receiver, kind, this.#self, session, frame);
     }

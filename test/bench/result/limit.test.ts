@@ -40,6 +40,29 @@ const busy = (node: string, share: number) => ({
 const fullTurns = live(2000, 400, { replica: 0.7, load: 0.6 });
 const shortTurns = live(40_000, 1, { replica: 0.7, load: 0.6 });
 
+/** On separate machines, these replicas together send or receive 94 Mbit/s. */
+const streaming = (direction: "byteIn" | "byteOut", changes: Changes, replicas = [1]): Changes => ({
+  ...changes,
+  transport: "tcp",
+  machine: null,
+  nodes: [],
+  work: {
+    ...changes.work!,
+    replicas: changes.work!.replicas.map((node) =>
+      replicas.includes(node.replica)
+        ? { ...node, done: { ...node.done, [direction]: (10 * 94e6) / 8 / replicas.length } }
+        : node,
+    ),
+  },
+});
+const twoLeaders = [0, 1].map((replica) => ({ replica, fromMs: 5000 * replica }));
+const idleCpus = live(40_000, 1, { replica: 0.16, load: 0.1 });
+const inTurn = live(2000, 400, { replica: 0.4, load: 0.3 });
+
+const card = (sending: number, receiving: number): Changes => ({
+  ...responseOf(5),
+  cards: [{ replica: 0, sending, receiving }],
+});
 const link = (utilization: number): Changes => ({ ...responseOf(5), links: [{ from: 0, to: 2, utilization }] });
 const disks = (durability: string, ...syncs: number[]): Changes => ({
   environment: { ...base.environment, durability },
@@ -84,6 +107,21 @@ describe("the limit of a run", () => {
     ["one that does so with the checker", live(2000, 400, { replica: 0.6, load: 0.5, judge: 0.2 }), "generator"],
     ["one that does so with short turns", live(40_000, 1, { replica: 0.6, load: 0.7 }), "latency"],
     ["nodes that work on the same batches in turn", { ...fullTurns, nodes: [], machine: null }, "replica"],
+    ["a cluster whose replica sends enough to fill a card", streaming("byteOut", idleCpus), null],
+    ["one whose replica receives that much", streaming("byteIn", idleCpus), null],
+    ["one in which two replicas each send half as much", streaming("byteOut", idleCpus, [0, 1]), "latency"],
+    [
+      "one in which two leaders do so in turn",
+      { ...streaming("byteOut", idleCpus, [0, 1]), leaders: twoLeaders },
+      null,
+    ],
+    ["one whose CPUs work in turn, but are mostly idle", streaming("byteIn", inTurn), null],
+    ["the same with few bytes", { ...inTurn, nodes: [], machine: null }, "replica"],
+    ["one whose CPU is saturated too", streaming("byteIn", fullTurns), "replica"],
+    ["a card that is full in sending", card(1, 0.2), "network"],
+    ["a card that is full in receiving", card(0.2, 1), "network"],
+    ["a card that is nearly full", card(0.65, 0.2), "unknown"],
+    ["a card with room", card(0.5, 0.5), "latency"],
     ["a full link", link(1), "network"],
     ["a link with room", link(0.5), "latency"],
     ["an overloaded link that no quorum waits for", link(3), "latency"],

@@ -9,7 +9,7 @@ import { parseOptions } from "../../../src/sdk/core/option.ts";
 import { createRandom } from "../../../src/sdk/core/random.ts";
 import { RecordedHistory } from "../../../src/check/recorded-history.ts";
 import { evenTopology } from "../../../src/cluster/network/topology.ts";
-import { caseOf } from "../../../src/extras/fuzz/case.ts";
+import { caseOf, type FuzzCase } from "../../../src/extras/fuzz/case.ts";
 import { runCase, type Subject } from "../../../src/extras/fuzz/run-case.ts";
 import { timedCaseOf } from "../../../src/extras/fuzz/timed.ts";
 import { walkAgain } from "../../../src/extras/fuzz/run-walk.ts";
@@ -88,6 +88,22 @@ test("packet loss is drawn in every mode that has time, and reaches the links", 
   };
   expect(delaysWith()).toEqual(new Set([20_000]));
   expect(delaysWith(0.05)).toContain(65_000);
+});
+
+test("some seeds of the mode narrow have network cards, and some have syncs that block", simulation, async () => {
+  const subject = await subjectOf("raft");
+  const cases = Array.from({ length: 20 }, (_, seed) => timedCaseOf(subject, seed, { mode: "narrow" }));
+  const messagesOf = (run: FuzzCase): number[] => {
+    const times: number[] = [];
+    runCase(subject, { ...run, duration: 2_000_000, steps: [] }, { sent: (now) => void times.push(now) });
+    return times;
+  };
+  for (const name of ["nicMbps", "syncBlocks"] as const) {
+    const { true: having, false: others } = Object.groupBy(cases, (run) => String(name in run));
+    expect(Math.min(having!.length, others!.length)).toBeGreaterThan(2);
+    const run = having!.find(({ sync }) => sync > 0)!;
+    expect(messagesOf(run)).not.toEqual(messagesOf({ ...run, [name]: undefined }));
+  }
 });
 
 test("a run in time is kept in a file with all that was drawn for it", async () => {

@@ -54,6 +54,7 @@ export class Causes extends EventQueue {
   /** For each node, when its latest sync began, and the latest that has ended. */
   readonly #syncingSince: Micros[] = [];
   readonly #synced: Sync[] = [];
+  #blocksOnSync = false;
 
   constructor(cargo: readonly Cargo[]) {
     super();
@@ -118,8 +119,22 @@ export class Causes extends EventQueue {
     };
   }
 
-  syncing(node: Place): void {
+  /** An input waits in an inbox for the node's CPU, and for a sync that blocks the node meanwhile. */
+  holdInput(): Resume {
+    const held = this.#current;
+    return () => {
+      if (held === null) return void (this.#current = null);
+      const sync = this.#blocksOnSync ? this.#synced[held.place.id] : undefined;
+      let last = held;
+      if (sync !== undefined && sync.start > last.end) last = this.#after(last, "cpu", "queue", sync.start);
+      if (sync !== undefined && sync.end > last.end) last = this.#after(last, "disk", "queue", sync.end);
+      this.#enter(this.#after(last, "cpu", "queue"));
+    };
+  }
+
+  syncing(node: Place, blocks: boolean): void {
     this.#syncingSince[node.id] = this.now;
+    this.#blocksOnSync = blocks;
   }
 
   synced(node: Place): void {
