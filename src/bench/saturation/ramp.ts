@@ -5,7 +5,7 @@
 import { UsageError } from "../../sdk/core/errors.ts";
 import { parseNumber } from "../../sdk/core/spelling.ts";
 import { maxRate } from "../plan/plan.ts";
-import type { RunFlags } from "../plan/flags.ts";
+import { isSetIn, type RunFlags } from "../plan/flags.ts";
 import { parseThreshold } from "../result/threshold.ts";
 import type { Ramp } from "./saturate.ts";
 
@@ -19,9 +19,9 @@ interface RampFlags {
 /** May throw a `UsageError`. */
 export const rampOf = (flags: RunFlags, { from, to, knee, thresholds }: RampFlags): Ramp => {
   const simulated = flags.transport === "sim";
-  if (simulated && flags.costs === undefined) {
+  if (simulated && flags.costs === undefined && !isSetIn(flags, "nicMbps")) {
     throw new UsageError(
-      "--transport sim: work takes no time there, and nothing saturates; allowed with --costs NAME|FILE",
+      "--transport sim: work takes no time there, and nothing saturates; allowed with --costs NAME|FILE or --set nicMbps=N",
     );
   }
   const first = numberIn("--from", from, 1, maxRate);

@@ -1,5 +1,6 @@
 /** Models one direction of a machine's network card, which all its connections share. */
 import type { Micros } from "../../sdk/core/ids.ts";
+import { sum } from "../../sdk/core/lists.ts";
 
 /** A full Ethernet frame has 1,514 bytes, of which the headers of Ethernet, IP and TCP with timestamps take 66. */
 const payloadShare = 1448 / 1514;
@@ -19,6 +20,7 @@ export class Card {
   readonly #backlogs = new Map<Connection, number>();
   /** The time at which the backlogs were last brought up to date. */
   #updated: Micros = 0;
+  #busy = 0;
 
   constructor(mbps: number) {
     this.#perByte = microsPerCardByte(mbps);
@@ -39,6 +41,11 @@ export class Card {
     return Math.ceil(wait);
   }
 
+  /** Returns how long the card has been busy until now. */
+  busyUntil(now: Micros): number {
+    return this.#busy + Math.min(now - this.#updated, sum([...this.#backlogs.values()]));
+  }
+
   /** Drops what a broken connection has queued. */
   forget(connection: Connection): void {
     this.#backlogs.delete(connection);
@@ -52,6 +59,7 @@ export class Card {
     while (left > 0 && backlogs.size > 0) {
       const [share, shortest] = [left / backlogs.size, Math.min(...backlogs.values())];
       const served = Math.min(share, shortest);
+      this.#busy += served * backlogs.size;
       left = share <= shortest ? 0 : left - served * backlogs.size;
       for (const [connection, backlog] of backlogs) {
         if (backlog > served) backlogs.set(connection, backlog - served);

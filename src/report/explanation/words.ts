@@ -22,7 +22,7 @@ export function stepText({ kind, name, from, to, site, partial, command }: Expla
   if (kind === "wait" && command && name === notYetSent) return "before its client sent it";
   const texts = {
     message: `${name}, ${from} → ${to}`,
-    link: `${name} held up by the link from ${site}`,
+    link: `${name} from ${site} held up by the network`,
     disk: `${name === "queue" ? "wait for an earlier sync" : "sync"} of the disk at ${site}`,
     cpu: `${name === "queue" ? "queue for" : "work of"} the CPU at ${site}`,
     timer: `timer ${name} at ${site}`,

@@ -63,6 +63,7 @@ const card = (sending: number, receiving: number): Changes => ({
   ...responseOf(5),
   cards: [{ replica: 0, sending, receiving }],
 });
+const halfUsed: Changes = { cards: [0, 1].map((replica) => ({ replica, sending: 0.5, receiving: 0.1 })) };
 const link = (utilization: number): Changes => ({ ...responseOf(5), links: [{ from: 0, to: 2, utilization }] });
 const disks = (durability: string, ...syncs: number[]): Changes => ({
   environment: { ...base.environment, durability },
@@ -121,6 +122,8 @@ describe("the limit of a run", () => {
     ["a card that is full in sending", card(1, 0.2), "network"],
     ["a card that is full in receiving", card(0.2, 1), "network"],
     ["a card that is nearly full", card(0.65, 0.2), "unknown"],
+    ["cards that are half used", halfUsed, "latency"],
+    ["the same under two leaders in turn", { ...halfUsed, leaders: twoLeaders }, null],
     ["a card with room", card(0.5, 0.5), "latency"],
     ["a full link", link(1), "network"],
     ["a link with room", link(0.5), "latency"],

@@ -109,6 +109,12 @@ describe("a network with cards", () => {
     expect(network.toSite(0, site, 0)).toBe(arrival);
   });
 
+  test("does not keep a reply behind the requests that another site sends over the same link", () => {
+    const network = networkOf();
+    network.fromSite(1, 0, 0, request);
+    expect(network.toSite(1, 0, 0)).toBe(1000);
+  });
+
   test("frees both cards of what a cut link has queued", () => {
     const network = networkOf();
     send(network, 0, 1, 1_000_000);

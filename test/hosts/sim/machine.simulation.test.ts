@@ -44,6 +44,12 @@ describe("network cards", () => {
     expect(cards![0]!.receiving).toBeCloseTo(30 / perCard, 1);
   });
 
+  test("a card that is still busy with the requests of the warm-up is the limit", async () => {
+    const { limit, cards } = await withCards({ rate: "1000", clients: "10", warmup: "2s" });
+    expect(limit!.detail).toContain("sending side of the network card of replica 0");
+    expect(cards![0]!.sending).toBeGreaterThan(0.99);
+  });
+
   test("a leader sends nothing through its card to a replica that is down", async () => {
     const { throughputOpsPerSec, cards } = await withCards({
       protocol: ["multipaxos"],
