@@ -30,6 +30,7 @@ import { gateways } from "./gateways.ts";
 import { service } from "./service.ts";
 import { sessions } from "./sessions.ts";
 import { snapshots } from "./snapshots.ts";
+import { stableLeader } from "./stable-leader.ts";
 import { synod } from "./synod.ts";
 import { tempo } from "./tempo.ts";
 import { swiftpaxos } from "./swiftpaxos.ts";
@@ -37,6 +38,7 @@ import { transactions } from "./transactions.ts";
 
 export const mutants: readonly Mutant[] = [
   ...synod,
+  ...stableLeader,
   ...multipaxos,
   ...raft,
   ...omnipaxos,

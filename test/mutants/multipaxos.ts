@@ -117,9 +117,9 @@ export const multipaxos: readonly Mutant[] = [
       },
     ],
     caughtBy: order,
-    bound: null,
+    bound: 100,
+    limits: { mode: "short" },
     schedule: { file: "test/protocols/multipaxos/phase1.test.ts", test: "promises of its present ballot alone" },
-    why: "an answer must be late by an election, and be the one that was missing",
   },
   {
     id: "MP-7",
@@ -235,7 +235,8 @@ export const multipaxos: readonly Mutant[] = [
       },
     ],
     caughtBy: order,
-    bound: null,
+    bound: 100,
+    limits: { mode: "short" },
     schedule: {
       file: "test/protocols/multipaxos/phase1.test.ts",
       test: "before any message depends on it: promise and vote wait for the journal, an accept does not",
@@ -292,12 +293,12 @@ export const multipaxos: readonly Mutant[] = [
       },
     ],
     caughtBy: order,
-    bound: null,
+    bound: 200,
+    limits: { mode: "short" },
     schedule: {
       file: "test/protocols/multipaxos/learning.test.ts",
       test: "that was told so late that it has promised another ballot takes it all the same, and keeps its promise",
     },
-    why: "it must restart before its journal says that the slot is decided, and be asked along with one that accepted another command there",
   },
   {
     id: "MP-22",

@@ -222,12 +222,12 @@ export const omnipaxos: readonly Mutant[] = [
       },
     ],
     caughtBy: order,
-    bound: null,
+    bound: 100,
+    limits: { mode: "short" },
     schedule: {
       file: "test/protocols/omnipaxos/sequence-paxos.test.ts",
       test: "acceptances of another round do not count",
     },
-    why: "an answer must be late by two changes of leader, and then be the one that was missing",
   },
   {
     id: "O-15",
@@ -357,5 +357,21 @@ export const omnipaxos: readonly Mutant[] = [
       test: "a leader whose only donor is gone waits for another majority: what is chosen may be there alone",
     },
     why: "a link must break within a few round trips of an election, and a replica be back that lacks nothing",
+  },
+  {
+    id: "O-23",
+    protocol,
+    what: "a round is journaled before the log that belongs to it, so a crash can come between the two records",
+    edits: [
+      {
+        file: "protocols/omnipaxos/log.ts",
+        find: 'this.#effects.persist({ type: "synchronized", ballot, from, suffix });',
+        replace: `this.#effects.persist({ type: "synchronized", ballot, from, suffix: [] });
+    this.#effects.persist({ type: "synchronized", ballot, from, suffix });`,
+      },
+    ],
+    caughtBy: order,
+    bound: 100,
+    limits: { mode: "short" },
   },
 ];

@@ -20,12 +20,12 @@ export const raft: readonly Mutant[] = [
     what: "entries of earlier terms are committed by counting replicas (Figure 8)",
     edits: [{ file: leader, find: " || this.#log.termAt(index) !== this.#term) return;", replace: ") return;" }],
     caughtBy: order,
-    bound: null,
+    bound: 200,
+    limits: { mode: "short" },
     schedule: {
       file: "test/protocols/raft/replication.test.ts",
       test: "(c), (d): on a majority, yet not committed, and overwritten by S5",
     },
-    why: "five leaders in the right order; and a leader here sends its no-op along with what it inherited, so that (c) needs an old entry that travels alone",
   },
   {
     id: "R-3",
@@ -55,12 +55,12 @@ export const raft: readonly Mutant[] = [
       },
     ],
     caughtBy: [...order, "leaders"],
-    bound: null,
+    bound: 100,
+    limits: { mode: "short" },
     schedule: {
       file: "test/protocols/raft/election.test.ts",
       test: "a candidate that gives up for the leader of its term does not vote again in that term",
     },
-    why: "who heard the leader of a term is asked for a vote in it by a candidate that has not",
   },
   {
     id: "R-4",
@@ -146,7 +146,8 @@ export const raft: readonly Mutant[] = [
       { file: leader, find: "this.#effects.send(this.#env.self,", replace: "this.#effects.ahead.send(this.#env.self," },
     ],
     caughtBy: order,
-    bound: null,
+    bound: 100,
+    limits: { mode: "short" },
     schedule: {
       file: "test/protocols/raft/replication.test.ts",
       test: "the leader's own copy counts when it is durable, a follower's is durable before it is acknowledged",
