@@ -48,3 +48,6 @@ export const causeOfSilence = ({ agreement = 0, exactlyOnce }: Examined): string
 /** Says when an open request fails the liveness check. A plug-in's time counts from its last reply. */
 export const afterDrain = (isPlugin: boolean): string =>
   isPlugin ? "30 s after the last reply, although all faults were healed" : "30 s after all faults were healed";
+
+/** Replicas that have decided a command this shortly before the end of a run were still at work, µs. */
+export const recently = 5_000_000;

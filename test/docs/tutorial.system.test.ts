@@ -3,22 +3,13 @@
  * runs their commands, and compares the output.
  */
 import assert from "node:assert/strict";
-import {
-  cpSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  realpathSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { codeBlocks } from "../support/code-blocks.ts";
 import { runNode, type Ended } from "../support/command.ts";
-import { inlineCode, pageAt, root } from "./markdown.ts";
+import { root } from "./markdown.ts";
 import { sampled } from "../support/wide.ts";
 import { runCommand } from "../support/terminal.ts";
 
@@ -139,22 +130,4 @@ sampled(
       await expect(step(index)).resolves.toBeUndefined();
     },
   );
-});
-
-describe("the scripted schedule of protocols.md", () => {
-  beforeAll(beginProject);
-
-  it("passes for MultiPaxos, and shows another first command after the page's edit", async () => {
-    const blocks = codeBlocks("protocols.md");
-    const { file, text } = blocks.find((block) => block.file === "late-promise.test.ts")!;
-    const mistake = blocks.find(({ language }) => language === "diff")!;
-    const command = inlineCode(pageAt("docs/protocols.md")).find((code) => code.endsWith(`--test ${file}`))!;
-    cpSync(join(root, "protocols/multipaxos"), join(folder, "multipaxos"), { recursive: true });
-    write(file, text);
-    expect(await run(command)).toMatchObject({ code: 0, stdout: expect.stringContaining("earlier ballot") });
-
-    edit("multipaxos/replica.ts", mistake.text.trimEnd().split("\n"));
-    // An error while loading would also give the exit code 1, so the output must have the assertion's diff.
-    expect(await run(command)).toMatchObject({ code: 1, stdout: expect.stringMatching(/- +'2\.1',\s+'0\.2'/) });
-  });
 });

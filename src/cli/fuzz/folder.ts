@@ -36,7 +36,9 @@ const violation = z.object({
   kind: line,
   detail: z.string().transform((text) => text.split("\n").map(onOneLine).join("\n")),
   replay: line,
+  wasDeciding: z.literal(true).optional(),
   story: z.array(line).optional(),
+  storyNote: line.optional(),
   diagram: fileName.optional(),
   case: fileName.optional(),
 });

@@ -7,7 +7,8 @@ import type { Command } from "../command.ts";
 import { plural } from "../../sdk/core/lists.ts";
 import { table } from "../../report/terminal/table.ts";
 import { failure, prose } from "../../report/terminal/terminal.ts";
-import { findingHelp, findingMeaning, noProof } from "../../report/spacetime/finding.ts";
+import type { Story } from "../../report/spacetime/story.ts";
+import { type Advised, findingHelp, findingMeaning, noProof } from "../../report/spacetime/finding.ts";
 
 const violationFound = 1;
 const undecided = 3;
@@ -34,13 +35,11 @@ export interface FuzzResults {
   readonly results: readonly FuzzResult[];
 }
 
-export interface FuzzViolation {
+/** Only the first violation has a story. */
+export interface FuzzViolation extends Advised, Story {
   readonly seed: number;
-  readonly kind: string;
   readonly detail: string;
   readonly replay: string;
-  /** The lines that tell a shrunk walk step by step. Only the first violation has them, and only if they are few. */
-  readonly story?: readonly string[] | undefined;
   /** The diagram's file. Only the first violation has one. */
   readonly diagram?: string | undefined;
   /** The file for `--case`. Only the first violation has one. */
@@ -121,9 +120,11 @@ export const showFuzz = (
 /** Shows the first failure of each check. */
 const showViolations = (command: Command, violations: readonly FuzzViolation[]): void => {
   for (const [kind, [first, ...others]] of Map.groupBy(violations, (violation) => violation.kind)) {
-    const { seed, detail, story = [], replay } = first!;
+    const { seed, detail, story = [], storyNote, replay } = first!;
     const more = `${plural(others.length, "more seed")} failed this check: ${others.map((other) => other.seed).join(", ")}`;
-    const lines = [detail, ...story, findingHelp(kind), `replay: ${replay}`, others.length > 0 && more].filter(Boolean);
+    const lines = [detail, storyNote ?? story, findingHelp(first!), `replay: ${replay}`, others.length > 0 && more]
+      .flat()
+      .filter(Boolean);
     command.log(`${failure(`seed ${seed}: ${findingMeaning(kind)}\n${indented(lines.join("\n"))}`)}\n`);
   }
 };

@@ -1,4 +1,4 @@
-/** The draws that both modes share: the protocol's options, the kind of read, batches, and the mix of operations. */
+/** The draws that simulations and walks share: the protocol's options, the kind of read, batches, and the mix of operations. */
 import { capabilitiesOf } from "../../sdk/core/capabilities.ts";
 import type { OptionValue } from "../../sdk/core/option.ts";
 import type { Random } from "../../sdk/core/random.ts";
@@ -23,6 +23,8 @@ export interface Variety {
   readonly largerQuorums: number;
   /** The workload's operations are varied. */
   readonly mix: number;
+  /** Otherwise most operations are so long that a leader must send a few of them in several messages. */
+  readonly longValues?: number;
   /** Reads are of the protocol's usual kind, rather than of any that it has. */
   readonly usualReads: number;
 }
@@ -47,7 +49,8 @@ export const conditionsOf = (
   variety: Variety,
 ): Conditions & { readonly options: NonNullable<Conditions["options"]> } => {
   const { registers, multicast, byzantine, commutative } = capabilitiesOf(subject.protocol);
-  const mix = machineIn(subject.workload) === undefined ? mixOf(random, variety.mix, registers) : undefined;
+  const mix =
+    machineIn(subject.workload) === undefined ? mixOf(random, variety.mix, registers, variety.longValues) : undefined;
   const hasTables = (mix?.puts ?? 0) > 0;
   const batches = hasTables ? [6, 16, 256] : [undefined, undefined, undefined, 2, 4, 16];
   const batch = batches[random.below(batches.length)];

@@ -1,5 +1,5 @@
 /**
- * Leadership transfers, snapshots and partitions into any groups, for both modes. They have random streams of their own and
+ * Leadership transfers, snapshots and partitions into any groups, for simulations and walks. They have random streams of their own and
  * are added to what a seed draws otherwise, so they meet every other kind of fault.
  */
 import { capabilitiesOf } from "../../sdk/core/capabilities.ts";

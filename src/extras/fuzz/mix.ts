@@ -31,9 +31,10 @@ export interface Mix {
 export const plainMix: Mix = { bytes: 0, keys: 1, wideReads: 0, ballast: 0, puts: 0, readsOnly: [0, 0] };
 
 /** Returns undefined for a run that takes the workload as it is. Registers have neither compare-and-swap nor transactions. */
-export const mixOf = (random: Random, share: number, registers: boolean): Mix | undefined => {
+export const mixOf = (random: Random, share: number, registers: boolean, longShare = 0): Mix | undefined => {
   const of = (...choices: readonly number[]): number => choices[random.below(choices.length)]!;
-  if (random.unit() >= share) return undefined;
+  const drawn = random.unit();
+  if (drawn >= share) return drawn < share + longShare && !registers ? { ...plainMix, ballast: 0.8 } : undefined;
   const puts = of(0, 0, 0, 0, 0, 0, 0.8, 0.95);
   const from = random.below(60);
   const keys = of(1, 3, 3, 3, 6);

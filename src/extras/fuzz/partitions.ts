@@ -1,4 +1,4 @@
-/** The draws of a run with partitions that both modes share: the ranges, their nodes, and the manager. */
+/** The draws of a run with partitions that simulations and walks share: the ranges, their nodes, and the manager. */
 import { isOperation, keysOf, type Operation } from "../../sdk/core/operation.ts";
 import { shuffled, createRandom, type Random } from "../../sdk/core/random.ts";
 import { rangeOf } from "../../sdk/core/ranges.ts";

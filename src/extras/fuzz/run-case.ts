@@ -42,6 +42,8 @@ import { afterDrain, causeOfSilence } from "../../check/violation.ts";
 export interface Finding {
   readonly kind: CheckName | "exception" | "hang" | "machine" | "progress";
   readonly detail: string;
+  /** This is set if liveness failed although replicas were still deciding commands, and had executed some. */
+  readonly wasDeciding?: true;
 }
 
 export interface CaseOutcome {
@@ -217,6 +219,7 @@ export const prepareCase = (given: Subject, fuzzCase: FuzzCase, hooks: Simulatio
                 ...causeOfSilence(outcome.examined),
                 ...(open === 0 && layout.manager !== null ? [] : statusLines(statuses)),
               ].join("\n"),
+              ...(outcome.wasDeciding && outcome.examined.exactlyOnce !== 0 && { wasDeciding: true }),
             },
           ];
     const violated = violations.map(findingOf);

@@ -92,7 +92,7 @@ export const runWalk = (
     remarks,
     reached: coverage.counts,
     commands: history.invoked + (serviceHistory?.requests ?? 0),
-    faults: countsOf(steps),
+    faults: { ...countsOf(steps), ...(walk.duplicates > 0 && { duplicate: walk.duplicates }) },
     excluded: {},
     undecided,
     isIdle: walk.decisions === 0 && history.operations.every(({ returned }) => returned === Infinity),
@@ -106,11 +106,9 @@ const findingOf = (walk: Walk, isPlugin: boolean): Finding => {
   return violation === undefined ? whyUnsettled(walk, isPlugin) : { kind: violation.check, detail: violation.detail };
 };
 
-/** Returns the step of a scenario that a walk's step counts as, or null if it is no fault. */
+/** Returns the step of a scenario that a walk's step counts as, or null if it is no fault. The walk counts duplicates itself. */
 const faultOf = (step: Step): keyof FaultCounts | null => {
   switch (step.type) {
-    case "message":
-      return step.again === true ? "duplicate" : null;
     case "link":
       return step.up ? "heal" : "cut";
     case "partition":

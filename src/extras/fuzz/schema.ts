@@ -1,5 +1,5 @@
 /**
- * Declares the cases of both modes, for the compiler and for their files. An unknown field is refused, because a replay
+ * Declares the cases of simulations and walks, for the compiler and for their files. An unknown field is refused, because a replay
  * without it would be another run. Only the reader of files imports more than types from here.
  */
 import { z } from "zod";
@@ -146,7 +146,7 @@ export const timedCase = fields({
 
 export const walkCase = fields({
   ...common,
-  /** The walk's index in `kindsOf`. */
+  /** This tells the walks of a seed apart: see `walksOf`. */
   nth: whole,
   clients: whole.min(1).max(maxClients),
   /** This is true if steps may make replicas traitors. */

@@ -3,9 +3,11 @@ import { sameBytes } from "../../sdk/core/bytes.ts";
 import type { Slice } from "../../sdk/core/slice.ts";
 import type { Step } from "../walk/step.ts";
 import type { Walk } from "../walk/walk.ts";
+import type { CaseLimits } from "./case.ts";
 import type { Finding, Subject } from "./run-case.ts";
 import { runWalk } from "./run-walk.ts";
 import type { WalkCase } from "./schema.ts";
+import { walksOf } from "./walked.ts";
 
 interface Failing {
   readonly walk: WalkCase;
@@ -56,6 +58,33 @@ export const shrinkWalk = (
 };
 
 const longestStretch = 8;
+
+/** A shrunk walk with more steps is hard to follow. Looking for another one takes a few seconds. */
+const [readableSteps, searchPasses, rivals] = [25, 6, 4];
+
+/**
+ * Shrinks the failure of a seed. No step of a long one may be removable, because each fixes the ballots and positions of the next.
+ * Other short walks of the seed may then fail the same check sooner.
+ */
+export const shortestFailure = (
+  subject: Subject,
+  limits: CaseLimits,
+  given: WalkCase,
+  finding: Finding,
+  onAttempt = (): void => {},
+): Failing => {
+  let best = shrinkWalk(subject, given, finding, onAttempt);
+  if (given.short !== true || best.walk.steps.length <= readableSteps) return best;
+  const others = walksOf(subject, given.seed, limits, onAttempt, searchPasses)
+    .filter(({ walk, findings }) => walk!.nth !== given.nth && findings[0]?.kind === finding.kind)
+    .take(rivals);
+  for (const { walk, findings } of others) {
+    const other = shrinkWalk(subject, walk!, findings[0]!, onAttempt);
+    if (other.walk.steps.length < best.walk.steps.length) best = other;
+    if (best.walk.steps.length <= readableSteps) break;
+  }
+  return best;
+};
 
 /**
  * A step names a message by its place on its link, which changes when an earlier step is removed. So each step is aimed again at

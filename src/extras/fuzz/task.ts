@@ -25,7 +25,7 @@ import { remarksOf, tallyOf, type SeedRange } from "./tally.ts";
 import { hasService, timedCaseOf } from "./timed.ts";
 import { addsTransactions, hasTransactions, partitionsWithTransactions } from "./transactions.ts";
 import { walkAgain } from "./run-walk.ts";
-import { shrinkWalk } from "./shrink-walk.ts";
+import { shortestFailure } from "./shrink-walk.ts";
 import { walkSeed } from "./walked.ts";
 
 redirectConsole();
@@ -154,7 +154,7 @@ const fuzzed = async ({
     const { walk } = outcome;
     if (!smaller) return { seed, finding: first, limits, walk };
     const sameOf = ({ findings }: CaseOutcome): Finding | undefined => findings.find(({ kind }) => kind === first.kind);
-    if (walk !== undefined) return { seed, limits, ...shrinkWalk(subject, walk, first, countWalk) };
+    if (walk !== undefined) return { seed, limits, ...shortestFailure(subject, limits, walk, first, countWalk) };
     const draw = (within: CaseLimits): FuzzCase => timedCaseOf(subject, seed, within);
     const shrunk = await shrink(draw, limits, first, async (candidate) =>
       sameOf(await counted(() => runTimed(subject, candidate))),

@@ -1,5 +1,5 @@
 /**
- * Draws traitors and their misdeeds, for both modes. They have random streams of their own and are added to what a seed draws
+ * Draws traitors and their misdeeds, for simulations and walks. They have random streams of their own and are added to what a seed draws
  * otherwise, so they meet every other kind of fault.
  */
 import { capabilitiesOf } from "../../sdk/core/capabilities.ts";

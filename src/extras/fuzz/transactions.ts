@@ -1,4 +1,4 @@
-/** The draws of a run with transactions that both modes share: times, clocks, deaths of clients, and the workload's options. */
+/** The draws of a run with transactions that simulations and walks share: times, clocks, deaths of clients, and the workload's options. */
 import { millisecond, second, type Micros } from "../../sdk/core/ids.ts";
 import type { OptionValue } from "../../sdk/core/option.ts";
 import { createRandom, type Random } from "../../sdk/core/random.ts";

@@ -1,5 +1,5 @@
 /**
- * Draws a short walk with few deviations from normal operation. It consists of acts, in each of which only some
+ * Draws a walk of the mode `steps` with few deviations from normal operation. It consists of acts, in each of which only some
  * replicas reach each other, mostly a bare majority.
  */
 import { firstReplicas, membersOf, type ReplicaId, type ReplicaSet } from "../../sdk/core/ids.ts";

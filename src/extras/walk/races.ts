@@ -1,5 +1,5 @@
 /**
- * Draws a short walk for protocols whose clients learn from votes. Requests race each other to the replicas, and are answered
+ * Draws a walk of the mode `steps` for protocols whose clients learn from votes. Requests race each other to the replicas, and are answered
  * while few messages pass between those. Then the leader is cut off, and the requests that follow show whether its successor has
  * kept the results.
  */

@@ -1,5 +1,5 @@
 /**
- * Draws a short walk in which unfinished work is handed on, as in a relay race, to test recovery. Each replica of a
+ * Draws a walk of the mode `steps` in which unfinished work is handed on, as in a relay race, to test recovery. Each replica of a
  * minority begins a command and vanishes. Then one bare majority after the other takes over what it finds, and is
  * usually interrupted in some phase. Finally the messages that are still in flight arrive in reverse order.
  */

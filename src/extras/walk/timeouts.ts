@@ -5,14 +5,22 @@
 import { second, type ReplicaId } from "../../sdk/core/ids.ts";
 import type { Random } from "../../sdk/core/random.ts";
 import { typeOf } from "./rounds.ts";
+import { never } from "./short-walk.ts";
 import type { Step } from "./step.ts";
-import type { Walk } from "./walk.ts";
+import type { Flight, Walk } from "./walk.ts";
 
 /** This covers a timeout of 2 s with a tick of 10 ms. */
-const maxTicks = 200;
+export const maxTicks = 200;
 
-/** Ticks that send heartbeats cost more, so a walk waits through only this many, and only this share of the walks does. */
-const [maxHeartbeats, patientShare] = [30, 0.25];
+/** Ticks that send heartbeats cost more, so a walk waits through only this many, and only this share of the walks in turns does. */
+export const maxHeartbeats = 30;
+const patientShare = 0.25;
+
+/** Of the messages of many ticks, only the latest of each type arrives, because the others would use up the exchange. */
+export const keepLatestOfEachType = (flights: readonly Flight[]): void => {
+  for (const alike of Map.groupBy(flights, (flight) => `${flight.to} ${typeOf(flight)}`).values())
+    for (const flight of alike.slice(0, -1)) flight.heldIn = never;
+};
 
 export class Timeouts {
   readonly #walk: Walk;
@@ -53,9 +61,6 @@ export class Timeouts {
     yield { type: "ticks", replica, count: maxTicks, heartbeats, messages: maxHeartbeats * heartbeats };
     // A deposed leader may not know that yet, and then sends its heartbeats for ever.
     this.#waitsThroughHeartbeats = walk.written > written || walk.elected.includes(replica);
-    // Only the latest message of each type arrives, because the others would use up the turn.
-    const flights = walk.flights.slice(walk.flights.length - (walk.sent - sent));
-    for (const alike of Map.groupBy(flights, (flight) => `${flight.to} ${typeOf(flight)}`).values())
-      for (const flight of alike.slice(0, -1)) flight.waitsUntil = Infinity;
+    keepLatestOfEachType(walk.flights.slice(walk.flights.length - (walk.sent - sent)));
   }
 }

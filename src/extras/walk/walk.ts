@@ -72,8 +72,11 @@ export interface Flight {
   readonly to: NodeId;
   readonly group: GroupId;
   readonly frame: Slice;
-  /** `Draw` holds the message back until that step, and `Turns` keeps its age here. */
+  /** `Draw` holds the message back until that step. */
   waitsUntil: number;
+  /** A short walk notes here in which of its parts the message was held back: see short-walk.ts. */
+  heldIn: number;
+  hasArrived: boolean;
 }
 
 /** Every step advances all clocks by this much. */
@@ -109,6 +112,10 @@ export class Walk {
   readonly elected: ReplicaId[] = [];
   /** How often the first group has decided a position above all earlier ones. */
   decisions = 0;
+  /** The time of the latest of those decisions. */
+  decidedAt: Micros = -Infinity;
+  /** The messages that have arrived although they had arrived before. */
+  duplicates = 0;
   #highestPosition = -1;
   /** The nodes that have crashed for good. */
   lost = noReplicas;
@@ -240,13 +247,15 @@ export class Walk {
   send(from: NodeId, to: NodeId, group: GroupId, frame: Slice): void {
     this.sent++;
     this.trace?.sent(this.now, this.trace.laneOf(group, from), this.trace.laneOf(group, to), this.now + trip, frame);
-    if (!this.isBroken(from, to)) this.flights.push({ from, to, group, frame, waitsUntil: 0 });
+    if (!this.isBroken(from, to))
+      this.flights.push({ from, to, group, frame, waitsUntil: 0, heldIn: 0, hasArrived: false });
   }
 
   decided(position: number): void {
     if (position <= this.#highestPosition) return;
     this.#highestPosition = position;
     this.decisions++;
+    this.decidedAt = this.now;
   }
 
   // --- Steps. ---
@@ -260,15 +269,20 @@ export class Walk {
     const { bytes, start } = flight.frame;
     // The contract promises that a forwarded command arrives at most once.
     const stays = step.type === "message" && step.again === true && !isForwarding(bytes[start]);
-    if (stays) this.settings.coverage?.reached("message duplicated");
-    else this.flights.splice(at, 1);
+    if (!stays) this.flights.splice(at, 1);
     if (type === "message") this.#deliver(flight);
     return true;
   }
 
   /** Hands a message to its receiver, unless that is down. The caller has taken it out of `flights`. */
-  #deliver({ from, to, group, frame }: Flight): void {
+  #deliver(flight: Flight): void {
+    const { from, to, group, frame } = flight;
     if (!this.#isUp(to)) return;
+    if (flight.hasArrived) {
+      this.duplicates++;
+      this.settings.coverage?.reached("message duplicated");
+    }
+    flight.hasArrived = true;
     this.trace?.delivered(this.now, this.trace.laneOf(group, to), frame);
     this.nodes[to]!.step(group, (replica) => replica.receive(from, frame));
   }

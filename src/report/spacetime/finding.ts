@@ -44,6 +44,16 @@ export const findingTitle = (kind: string): string => (isCheck(kind) ? checkTitl
 export const findingMeaning = (kind: string): string =>
   isCheck(kind) ? `${checks[kind][0]} (failed check: "${checkTitle(kind)}")` : (others[kind] ?? kind);
 
-export const findingHelp = (kind: string): string | undefined => (isCheck(kind) ? checks[kind][1] : undefined);
+/** The parts of a finding on which the advice depends. */
+export interface Advised {
+  readonly kind: string;
+  readonly wasDeciding?: true | undefined;
+}
+
+const tooSlow =
+  "The replicas were still deciding commands near the end of the run, so the protocol may only be too slow for the requests that wait.";
+
+export const findingHelp = ({ kind, wasDeciding }: Advised): string | undefined =>
+  wasDeciding ? tooSlow : isCheck(kind) ? checks[kind][1] : undefined;
 
 export const noProof = "A pass is no proof: a bug that needs several rare events in one order can stay hidden.";

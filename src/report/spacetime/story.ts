@@ -7,7 +7,14 @@ import { conflictingOf } from "./focus.ts";
 import { withoutPayloads } from "./labels.ts";
 
 /** A longer run is easier to follow in its diagram. */
-const maxSteps = 50;
+const maxSteps = 120;
+
+export interface Story {
+  /** These lines tell a shrunk walk step by step. */
+  readonly story?: readonly string[] | undefined;
+  /** If the story is too long to print, this line takes its place. */
+  readonly storyNote?: string | undefined;
+}
 
 /** The settings that the fuzzer has drawn for a run. */
 interface Drawn {
@@ -29,22 +36,26 @@ interface Step {
   isConflicting: boolean;
 }
 
-/** Returns the lines of the story, or none if it would be too long. Lanes must be replicas, so partitions have no story. */
-export function storyOf(run: TracedRun, { options = {}, readBy = "log" }: Drawn): string[] {
+/** Lanes must be replicas, so a run with partitions has no story. */
+export function storyOf(run: TracedRun, { options = {}, readBy = "log" }: Drawn): Story {
   const steps = run.places === undefined ? stepsIn(run) : [];
-  if (steps.length === 0 || steps.length > maxSteps) return [];
+  if (steps.length === 0) return {};
   const settings = Object.entries(options).map(([name, value]) => `${name}=${value}`);
   if (readBy !== "log") settings.push(`${readBy} reads`);
   const culprits = steps.flatMap(({ isConflicting }, at) => (isConflicting ? at + 1 : []));
-  return [
+  const width = Math.max(2, String(steps.length).length);
+  const story = [
     `With ${[plural(run.replicas, "replica"), ...settings].join(", ")}:`,
     ...steps.flatMap(({ input, sent, effects }, at) => [
-      `${String(at + 1).padStart(2)}. ${input}${sent.size > 0 ? `; it sends ${[...sent].join(", ")}` : ""}`,
-      ...effects.map((effect) => `      It ${effect}.`),
+      `${String(at + 1).padStart(width)}. ${input}${sent.size > 0 ? `; it sends ${[...sent].join(", ")}` : ""}`,
+      ...effects.map((effect) => `${" ".repeat(width + 4)}It ${effect}.`),
     ]),
     ...(culprits.length > 1 ? [`Steps ${culprits.join(" and ")} contradict each other.`] : []),
     "Other messages are lost or late. Those that a replica sends to itself are not listed.",
   ];
+  if (steps.length <= maxSteps) return { story };
+  const storyNote = `The ${steps.length} steps of this failure among ${plural(run.replicas, "replica")} are too many to list here. The replay draws them in a diagram, and lists them with --json.`;
+  return { story, storyNote };
 }
 
 function stepsIn(run: TracedRun): Step[] {
