@@ -264,3 +264,22 @@ test.each<[Records, string | null]>([
 ])("whether a history can prove anything: %#", (records, reason) =>
   expect(whyVacuous(readHistory(records))).toBe(reason),
 );
+
+test("a flag that marks timeouts is refused with the mapping that gives the right verdict", () => {
+  const write = {
+    ClientId: 0,
+    Input: { Op: "put", Key: "x", Value: "a" },
+    Call: 1,
+    Output: { TimedOut: false },
+    Return: 2,
+  };
+  const late = {
+    ClientId: 1,
+    Input: { Op: "get", Key: "x" },
+    Call: 3,
+    Output: { Value: "", TimedOut: true },
+    Return: 1e6,
+  };
+  expect(() => read([write, late]).history).toThrow(/success=TimedOut .*unknown=TimedOut/);
+  expect(holds([write, late], { unknown: "TimedOut" })).toBe(true);
+});

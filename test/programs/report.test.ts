@@ -67,7 +67,7 @@ test.each([400, 1280])("at %i px the answer and the figures are on the screen, a
   const page = await opened(width);
   expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(width);
   const boxes = await page
-    .locator(".answer td:visible, #throughput-by-conflict text:visible, #site-mean-p99-by-conflict text:visible")
+    .locator(".answer td:visible, #throughput-by-conflict text:visible, #worst-site-p99-by-conflict text:visible")
     .evaluateAll((parts) =>
       parts.map((part) => ({ text: part.textContent, ...part.getBoundingClientRect().toJSON() })),
     );

@@ -28,7 +28,8 @@ function measured(measure: string, run: RunResult): number {
   if (measure === "throughput") return run.throughputOpsPerSec;
   if (measure === "longestStall") return run.longestStallMs;
   const [kind, which] = measure.split(".") as [string, "mean" | "p50" | "p99"];
-  const parts = kind === "siteMean" && hasSites(run) ? run.sites : [run];
+  const parts = kind !== "response" && hasSites(run) ? run.sites : [run];
+  if (kind === "worstSite") return Math.max(...parts.map(({ latencyMs }) => latencyMs.response[which]));
   return parts.reduce((sum, { latencyMs }) => sum + latencyMs.response[which], 0) / parts.length;
 }
 
@@ -65,7 +66,7 @@ export function checkClaims({ parts, isMap, isUnranked }: Answer, result: Result
   const isAboutTail = ({ all }: Standing) => sweep!.measure!.endsWith("mean") && all[0]?.measure.name.includes("p99");
   for (const { stretch = [] } of parts.flatMap(({ sentences }) => sentences))
     for (const standing of stretch)
-      checkStanding(standing, isAboutTail(standing) ? "siteMean.p99" : sweep!.measure!, claim);
+      checkStanding(standing, isAboutTail(standing) ? "worstSite.p99" : sweep!.measure!, claim);
   const panels = series > 1 && !isMap ? parts.filter(({ isExtra }) => !isExtra) : [];
   for (const [panel, part] of panels.entries()) {
     const own = runs.filter(({ varied }) => varied!["batch"] === batches[panel]);

@@ -72,15 +72,17 @@ function checkMargins(text, ratios) {
   const [, last = risen] = /, falling to ([\d.]+)/.exec(text) ?? [];
   expect(Number(risen)).toBeGreaterThanOrEqual(Number(first));
   const margins = ratios.map((own) => own.map((ratio) => (unit === "%" ? 100 * Math.abs(ratio - 1) : ratio)));
-  const peaks = [...(text.split(", but ")[1] ?? "").matchAll(/([\d.]+) (?:%|times) at/g)].map(([, value]) => value);
-  const stated = [first, last, ...peaks].map(Number);
   const step = unit === "%" ? 1 : 0.1;
-  expect(Math.min(...margins.flat())).toBeGreaterThanOrEqual(Math.min(...stated) - step / 2);
-  expect(Math.max(...margins.flat())).toBeLessThanOrEqual(Math.max(...stated) + step / 2);
-  const ends = [...margins[0], ...margins.at(-1)];
-  expect(Math.min(first, last)).toBeGreaterThanOrEqual(Math.min(...ends) - 3 * step);
-  expect(Math.max(first, last)).toBeLessThanOrEqual(Math.max(...ends) + 3 * step);
-  expect((last - first) * (margins.at(-1)[0] - margins[0][0])).toBeGreaterThanOrEqual(-1e-9);
+  // The ends of the range are the smallest and the largest margin, rounded outwards.
+  const [least, most] = [Math.min(...margins.flat()), Math.max(...margins.flat())];
+  const [low, high] = [Math.min(first, last), Math.max(first, last)];
+  for (const outwards of [least - low, high - most]) {
+    expect(outwards).toBeGreaterThanOrEqual(-step / 2 - 1e-9);
+    expect(outwards).toBeLessThan(step + 1e-9);
+  }
+  const rises = margins.slice(1).map(([margin], at) => margin - margins[at][0]);
+  if (text.includes("falling to")) expect(Math.max(...rises)).toBeLessThan(step);
+  else if (low < high) expect(Math.max(...rises, 0) > 0 || rises.every((rise) => rise === 0)).toBe(true);
 }
 
 const gap = (a, b) => 1 - Math.min(a.value, b.value) / Math.max(a.value, b.value);
@@ -115,7 +117,7 @@ function checkSentence(text, columns, isMore) {
   expect(text.includes(" are level in ")).toBe(ratios.includes(null));
   if (ratios.includes(null)) return "level";
   checkMargins(text, ratios);
-  return text.includes(", but ") ? "peak" : winners.length > 1 ? "tie" : "win";
+  return text.includes("falling to") ? "falling" : winners.length > 1 ? "tie" : "win";
 }
 
 sampled(test, seedGroups(60, 200))(
@@ -158,6 +160,6 @@ sampled(test, seedGroups(60, 200))(
         });
       }
     }
-    expect(kinds).toEqual(new Set(["cut", "level", "missing", "others", "peak", "tie", "win"]));
+    expect(kinds).toEqual(new Set(["cut", "falling", "level", "missing", "others", "tie", "win"]));
   },
 );

@@ -45,4 +45,9 @@ export const isDegraded = (run: Observed): boolean =>
 /** Returns whether no scenario explains elections, timeouts or changes of throughput in the measured window. */
 export const isUndisturbed = (run: Observed): boolean => !run.faults || isDegraded(run);
 
-export const hadFaults = (run: Observed): boolean => (run.faults?.events.length ?? 0) > 0 && !isDegraded(run);
+export const hadFaults = (run: Observed): boolean =>
+  (run.faults?.events.length ?? 0) > 0 && (!isDegraded(run) || strandsClients(run));
+
+/** Clients that stay with their replica never adapt to its crash, so they go unserved at any load. */
+export const strandsClients = ({ faults, options }: Pick<RunResult, "faults" | "options">): boolean =>
+  options["ask"] === "own" && (faults?.injected.crash ?? 0) > 0;

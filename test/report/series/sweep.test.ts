@@ -35,7 +35,7 @@ describe("figures of a sweep", () => {
     const drawn = figuresOf(sourceOf(swept([conflict], byConflict), []));
     expect(drawn.map(({ name }) => name)).toEqual([
       "site-mean-mean-by-conflict",
-      "site-mean-p99-by-conflict",
+      "worst-site-p99-by-conflict",
       "fast-path-by-conflict",
       "throughput-by-conflict",
       "p50-by-conflict",
@@ -44,6 +44,7 @@ describe("figures of a sweep", () => {
       "messages-by-conflict",
       "bytes-by-conflict",
       "site-mean-p50-by-conflict",
+      "site-mean-p99-by-conflict",
       "latency-by-site-by-conflict",
       "latency-commit-execute-by-conflict",
     ]);
@@ -111,7 +112,7 @@ describe("figures of a sweep", () => {
     expect(drawn.map(({ name }) => name)).toEqual(
       [
         "site-mean-mean",
-        "site-mean-p99",
+        "worst-site-p99",
         "winners",
         "winners-throughput",
         "throughput",
@@ -122,6 +123,7 @@ describe("figures of a sweep", () => {
         "messages",
         "bytes",
         "site-mean-p50",
+        "site-mean-p99",
         "latency-by-site",
       ].map((name) => `${name}-by-replicas`),
     );
