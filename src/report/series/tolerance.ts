@@ -5,7 +5,7 @@ import { distinct } from "../../sdk/core/lists.ts";
 import type { Note } from "./notes.ts";
 import { isLabelled } from "./selection.ts";
 
-type Tolerant = Pick<RunResult, "protocol" | "replicas" | "toleratedFailures">;
+type Tolerant = Pick<RunResult, "protocol" | "replicas" | "toleratedFailures"> & Partial<Pick<RunResult, "options">>;
 
 /** Most protocols tolerate the failure of any minority, so only the others need a remark in their names. */
 const minority = ({ replicas }: Tolerant): number => Math.floor((replicas - 1) / 2);
@@ -32,21 +32,24 @@ export function differInTolerance(series: readonly (readonly Tolerant[])[]): boo
 
 export const shortTolerance = (failures: string | null): string => `f=${failures ?? "?"}`;
 
-export function spokenTolerance(failures: string | null): string {
+/** With these options a protocol may well survive most crashes, but it cannot promise that. */
+const mayWait = ({ options = {} }: Tolerant): boolean =>
+  options["fastCommit"] === "told" || (options["donors"] ?? "all") !== "all";
+
+export function spokenTolerance(failures: string | null, runs: readonly Tolerant[]): string {
   if (failures === null) return "fault tolerance unknown";
-  // Such a protocol may well survive most crashes, but it cannot promise that.
-  if (failures === "0") return "may wait for a crashed replica";
+  if (failures === "0") return runs.every(mayWait) ? "may wait for a crashed replica" : "tolerates no failure";
   return `tolerates ${failures} failure${failures === "1" ? "" : "s"}`;
 }
 
 /** Returns a remark such as "f=1" for each series, or null if its name needs none. */
 export function toleranceRemarks(
   series: readonly (readonly RunResult[])[],
-  remark = shortTolerance,
+  remark: typeof spokenTolerance = shortTolerance,
 ): (string | null)[] {
   if (!differInTolerance(series)) return series.map(() => null);
   const unusual = new Set(series.flat().flatMap((run) => (run.toleratedFailures === minority(run) ? [] : [run.title])));
-  return series.map((runs) => (unusual.has(runs[0]!.title) ? remark(toleranceOf(runs)) : null));
+  return series.map((runs) => (unusual.has(runs[0]!.title) ? remark(toleranceOf(runs), runs) : null));
 }
 
 /** Explains the remarks, gives the number for the series that have none, and adds those that a user's label omits. */
@@ -91,7 +94,7 @@ const toleranceLine = (runs: readonly Tolerant[]): string[] => {
         .sort(([a], [b]) => a - b)
         .map(([f, some]) => {
           const names = distinct(some.map((run) => run.protocol)).join(", ");
-          return `f=${f === Infinity ? "?" : f} (${names}${f === 0 ? `: ${spokenTolerance("0")}` : ""})`;
+          return `f=${f === Infinity ? "?" : f} (${names}${f === 0 ? `: ${spokenTolerance("0", some)}` : ""})`;
         });
       return `${groups.join(", ")}${sizes.length > 1 ? ` of ${replicas} replicas` : ""}`;
     });
