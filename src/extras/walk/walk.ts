@@ -74,7 +74,7 @@ export interface Flight {
   readonly frame: Slice;
   /** `Draw` holds the message back until that step. */
   waitsUntil: number;
-  /** A short walk notes here in which of its parts the message was held back: see short-walk.ts. */
+  /** A short walk notes here whether it has held the message back (see short-walk.ts). A walk of reigns notes the number of the reign. */
   heldIn: number;
   hasArrived: boolean;
 }

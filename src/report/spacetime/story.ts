@@ -117,7 +117,7 @@ function inputText(index: number, run: TracedRun, isAgain: boolean): string | nu
     case "timer":
       return timeoutText([event]);
     case "crashed":
-      return `${replica} crashes${event.lost === 0 ? "" : ", and loses the records that were not durable"}`;
+      return `${replica} crashes${event.lost === 0 ? "" : `, and loses ${lostText(index, run)}`}`;
     case "started":
       return `${replica} ${isAgain ? "restarts" : "starts"}`;
     case "synced":
@@ -131,6 +131,17 @@ function inputText(index: number, run: TracedRun, isAgain: boolean): string | nu
     default:
       return null;
   }
+}
+
+/** A crash may keep some records of a step and lose the others, so the lost ones are named. */
+function lostText(crash: number, { events }: TracedRun): string {
+  const journal: string[] = [];
+  let lost: string[] = [];
+  for (const event of events.slice(0, crash + 1).filter(({ lane }) => lane === events[crash]!.lane)) {
+    if (event.type === "persisted") journal.push(event.name);
+    if (event.type === "crashed") lost = journal.splice(journal.length - event.lost);
+  }
+  return `its last ${lost.length === 1 ? "record" : `${lost.length} records`} (${distinct(lost).join(", ")})`;
 }
 
 function timeoutText(timers: readonly Timer[]): string {

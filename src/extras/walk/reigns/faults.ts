@@ -7,13 +7,13 @@ import type { Habits } from "./habits.ts";
 import { doubt, type History } from "./history.ts";
 
 const chance = {
-  /** A walk without disks has restarts. The others keep the state and the old replies that a restart would lose. */
-  restarts: 0.4,
+  /** This share of the walks without disks has restarts. The others keep the state and the old replies that a restart would lose. */
+  hasRestarts: 0.4,
   /** In this share of the walks, a given kind of step is followed by a fault. Rare steps, as in a recovery, thus get as many faults as common ones. */
   faultAtKind: 0.06,
   /** The fault cuts off the reign. Otherwise the replica only restarts, and a reply that did not wait for its disk still counts. */
   cutOff: 0.6,
-  /** Likewise for a crash between two records of one step. It is higher, because only a quarter of the walks have disks. */
+  /** Likewise for a crash between two records of one step. It is higher, because only walks with disks can have it. */
   tearAtKind: 0.16,
   /** A restart reads a compacted journal, which is written by other code. */
   compacted: 0.3,
@@ -31,7 +31,7 @@ export class Faults {
 
   constructor(short: ShortWalk, history: History, habits: Habits) {
     this.hasDisks = short.walk.settings.syncsAtOnce !== true;
-    this.hasRestarts = this.hasDisks || short.is(chance.restarts);
+    this.hasRestarts = this.hasDisks || short.is(chance.hasRestarts);
     this.#short = short;
     this.#history = history;
     this.#habits = habits;
@@ -49,10 +49,13 @@ export class Faults {
       reign.writers.add(replica);
       if (reign.proposing > 0) history.knowledge[replica] = reign.proposing;
       const role = replica === history.leaders.at(-1) ? "leader" : history.leaders.includes(replica) ? "deposed" : "";
+      // Steps are of one kind if they have the same input and output, store as much, and are made in the same role.
       const kind = [type, short.sentSince(sent).map(typeOf).at(-1), Math.min(records, 3), role].join();
-      const tears = this.hasDisks && records > 1 && short.is(this.#habits.risk(`${type}`, chance.tearAtKind));
+      const tears = this.hasDisks && records > 1 && short.is(this.#habits.risk(`tear ${type}`, chance.tearAtKind));
       if (tears || short.is(this.#habits.risk(kind, chance.faultAtKind))) {
-        if (tears || (!reign.mustDecide && (!this.hasRestarts || short.is(chance.cutOff)))) reign.isCutOff = true;
+        // Without restarts, ending the reign is the only fault.
+        const cutsOff = (): boolean => !reign.mustDecide && (!this.hasRestarts || short.is(chance.cutOff));
+        if (tears || cutsOff()) reign.isCutOff = true;
         const kept = records > 1 ? 1 + short.random.below(records - 1) : short.random.below(2);
         if (this.hasRestarts) return yield* this.restart(replica, kept);
       }

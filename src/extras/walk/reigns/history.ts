@@ -4,7 +4,7 @@ import { quorumOf } from "../tolerance.ts";
 import type { Walk } from "../walk.ts";
 
 export class Reign {
-  /** Such a reign gets a whole quorum and is not cut off, so that it can contradict an earlier one. */
+  /** Such a reign gets a whole quorum, and only a crash between two records cuts it off, so that it can contradict an earlier one. */
   readonly mustDecide: boolean;
   /** This is the number of the reign whose proposals are being delivered, or 0 during the campaign. */
   proposing = 0;

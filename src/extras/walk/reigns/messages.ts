@@ -55,10 +55,10 @@ export class Messages {
     }
   }
 
-  /** Holds all fresh messages but the `latest` ones, as part of the reign with that number. */
-  hold(number = this.#history.number, latest = 0): void {
+  /** Holds all fresh messages as part of the reign with that number, except that many of the newest. */
+  hold(number = this.#history.number, except = 0): void {
     const { flights } = this.#short.walk;
-    for (let at = flights.length - latest - 1; at >= 0; at--)
+    for (let at = flights.length - except - 1; at >= 0; at--)
       if (flights[at]!.heldIn === fresh) flights[at]!.heldIn = number;
   }
 
@@ -102,6 +102,7 @@ export class Messages {
     return next;
   }
 
+  /** If messages cannot overtake each other and this one is not the first on its link, the first arrives or is lost instead. */
   *#deliver(flight: Flight): Generator<Step> {
     const { from, to } = flight;
     const place = indexOnLink(this.#short.walk, flight);

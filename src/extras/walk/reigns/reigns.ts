@@ -135,6 +135,7 @@ export class Reigns extends ShortWalk {
     // The proposals often go first to a replica that has missed the election, or to the deposed leader.
     const absent = order.filter((replica) => !voters.includes(replica));
     const [one, deposed] = [absent.slice(0, 1), [last ?? leader]];
+    // Here and below, a choice that is listed twice is twice as likely.
     const first = this.of([[], [], one, one, absent, deposed, deposed, shuffled(order, this.random)]);
     const isPartial = !reign.mustDecide && this.is(chance.partial);
     const size = isPartial ? this.of([quorum - 1, 1 + this.random.below(quorum)]) : quorum;
