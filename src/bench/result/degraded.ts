@@ -49,5 +49,5 @@ export const hadFaults = (run: Observed): boolean =>
   (run.faults?.events.length ?? 0) > 0 && (!isDegraded(run) || strandsClients(run));
 
 /** Clients that stay with their replica never adapt to its crash, so they go unserved at any load. */
-export const strandsClients = ({ faults, options }: Pick<RunResult, "faults" | "options">): boolean =>
-  options["ask"] === "own" && (faults?.injected.crash ?? 0) > 0;
+export const strandsClients = ({ faults, options, sites }: Pick<RunResult, "faults" | "options" | "sites">): boolean =>
+  options["ask"] === "own" && (faults?.injected.crash ?? 0) > 0 && sites.some((site) => site.throughputOpsPerSec === 0);
