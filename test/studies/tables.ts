@@ -6,7 +6,7 @@ import { pointsOf, shownValue } from "../../src/report/findings/points.ts";
 import { standings } from "../../src/report/findings/rank.ts";
 import { list } from "../../src/report/findings/words.ts";
 import { type Swept, sweptSettings } from "../../src/report/series/families.ts";
-import { upTo } from "../../src/report/series/spoken.ts";
+import { upTo, valuesNamed } from "../../src/report/series/spoken.ts";
 import { stylesOf } from "../../src/report/series/style.ts";
 import { answersOf } from "../../src/report/terminal/answer.ts";
 import type { ResultFile, RunResult } from "../../src/bench/result/result.ts";
@@ -112,7 +112,7 @@ function winnersIn(result: ResultFile): string {
   });
   const changes = points.flatMap((point, at) =>
     at + 1 < points.length && winners[at] !== winners[at + 1]
-      ? `${upTo(key, shownValue(point), result.runs)}: ${winners[at]}`
+      ? `${(at === 0 ? valuesNamed : upTo)(key, shownValue(point), result.runs)}: ${winners[at]}`
       : [],
   );
   return changes.length === 0 ? `always ${winners[0]}` : `${changes.join("; ")}; otherwise ${winners.at(-1)}`;
