@@ -16,7 +16,7 @@ export const maxTicks = 200;
 export const maxHeartbeats = 30;
 const patientShare = 0.25;
 
-/** Of the messages of many ticks, only the latest of each type arrives, because the others would use up the exchange. */
+/** After many ticks, only the latest message of each type arrives, because the others would use up the exchange. */
 export const keepLatestOfEachType = (flights: readonly Flight[]): void => {
   for (const alike of Map.groupBy(flights, (flight) => `${flight.to} ${typeOf(flight)}`).values())
     for (const flight of alike.slice(0, -1)) flight.heldIn = never;

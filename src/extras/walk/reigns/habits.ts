@@ -1,4 +1,4 @@
-/** What the walks of one seed have learned about the protocol: how to provoke an election, and which of its steps are rare. */
+/** Keeps what the walks of one seed have learned about the protocol: how to provoke an election, and which of its steps are rare. */
 import type { Random } from "../../../sdk/core/random.ts";
 
 /** One way to provoke an election. Each begins with a long pause, after which the candidate's due timers fire. */

@@ -1,4 +1,4 @@
-/** What a walk of reigns remembers: who has led, how much each replica knows, and the state of the present reign. */
+/** Records who has led in a walk of reigns, how much each replica knows, and the state of the present reign. */
 import { membersOf, type ReplicaId } from "../../../sdk/core/ids.ts";
 import { quorumOf } from "../tolerance.ts";
 import type { Walk } from "../walk.ts";
