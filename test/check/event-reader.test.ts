@@ -83,6 +83,7 @@ describe.each(["kv", "rw-register", "list-append"] as const)("%s", (model) => {
         check([
           { client: 0, op: write[0]![0], key: "x", value: "a ", call: 1, return: 3 },
           { client: 1, op: "get", key: "x", result: null, call: at, return: 5 },
+          { client: 1, op: "get", key: "x", result: "a ", call: 6, return: 7 },
         ]).holds,
     );
     expect(verdicts).toEqual([true, false]);

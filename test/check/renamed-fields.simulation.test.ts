@@ -50,9 +50,13 @@ const resultOf = (format: Case, records: readonly Json[], fields: readonly strin
   const verdict =
     reader instanceof HistoryReader
       ? checkLinearizability(reader.operations, kv).linearizable
-      : checkTransactions(reader.history).valid;
+      : hasOrder(checkTransactions(reader.history));
   return { verdict, readAs: reader.form };
 };
+
+/** An order that proves nothing counts too, as it does for `checkLinearizability`. */
+const hasOrder = ({ valid, provesNothing }: ReturnType<typeof checkTransactions>) =>
+  provesNothing !== undefined || valid;
 
 /** Makes the last read return the value of another operation or, in the first history, one that was never written. */
 const broken = (random: Random, history: KeyOperation[], isFirst: boolean): KeyOperation[] => {

@@ -23,6 +23,10 @@ const reader = [
   '{:type :invoke, :process 0, :time 15, :value [[:r "<x>" nil]]}',
   '{:type :ok, :process 0, :time 30, :value [[:r "<x>" []]]}',
 ];
+const witness = [
+  '{:type :invoke, :process 0, :time 40, :value [[:r "<x>" nil]]}',
+  '{:type :ok, :process 0, :time 50, :value [[:r "<x>" [:a]]]}',
+];
 const stale = file("stale.edn", ...writer, "{:type :info, :process :nemesis, :f :kill}", ...reader);
 const lists = ["--model", "list-append"];
 
@@ -37,12 +41,29 @@ it("names and draws an anomaly", async () => {
 });
 
 it("checks the chosen level", async () => {
+  const { code, stdout } = await paxbench(
+    "check",
+    file("seen.edn", ...writer, ...reader, ...witness),
+    ...lists,
+    "--consistency",
+    "serializable",
+    "--json",
+  );
+  expect([code, JSON.parse(stdout)]).toMatchObject([0, { valid: true, anomalies: [], operations: 3, keys: 1 }]);
+});
+
+it("is undecided if no read saw a write", async () => {
   const { code, stdout } = await paxbench("check", stale, ...lists, "--consistency", "serializable", "--json");
-  expect([code, JSON.parse(stdout)]).toMatchObject([0, { valid: true, anomalies: [], operations: 2, keys: 1 }]);
+  expect([code, JSON.parse(stdout)]).toMatchObject([
+    3,
+    { valid: "unknown", provesNothing: "no read saw another transaction's write" },
+  ]);
 });
 
 it("merges several files by their times", async () => {
-  expect((await paxbench("check", file("a.edn", ...writer), file("b.edn", ...reader), ...lists)).code).toBe(0);
+  expect((await paxbench("check", file("a.edn", ...writer), file("b.edn", ...reader, ...witness), ...lists)).code).toBe(
+    0,
+  );
 });
 
 it("is undecided without invocations", async () => {

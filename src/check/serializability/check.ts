@@ -35,7 +35,7 @@ export interface TransactionVerdict {
   readonly anomalies: readonly Anomaly[];
   /** For "unknown", the limit that stopped the search, or "invocations" if the history has none to show real time. */
   readonly reason?: "time" | "memory" | "invocations";
-  /** The reason why a positive verdict proves nothing. */
+  /** For "unknown", the reason why the history could not have failed. */
   readonly provesNothing?: string;
 }
 
@@ -68,7 +68,7 @@ export const checkTransactions = (history: Transactions, options: TransactionOpt
   if (consistency === "strict-serializable" && history.order === null)
     return { valid: "unknown", anomalies, reason: "invocations" };
   const provesNothing = whyVacuous(seen, time, consistency);
-  return { valid: true, anomalies, ...(provesNothing !== null && { provesNothing }) };
+  return provesNothing === null ? { valid: true, anomalies } : { valid: "unknown", anomalies, provesNothing };
 };
 
 /**

@@ -77,8 +77,9 @@ const cases: Record<TransactionModel, readonly (readonly [script: string, types:
 describe.each(["list-append", "rw-register"] as const)("%s", (model) => {
   it.each(cases[model])("%s has the anomalies '%s'", (script, types, levels) => {
     expect(String(check(model, script).anomalies.map(({ type }) => type))).toBe(types);
-    expect(isolationLevels.map((level) => check(model, script, level).valid)).toEqual(
-      [0, 1, 2].map((i) => i >= levels),
+    const verdicts = isolationLevels.map((level) => check(model, script, level));
+    expect(verdicts.map(({ valid }) => valid)).toEqual(
+      verdicts.map(({ provesNothing }, i) => i >= levels && (provesNothing === undefined || "unknown")),
     );
   });
 });
@@ -136,7 +137,11 @@ describe("a verdict that is not earned", () => {
   });
 
   it("says so if nothing was read", () => {
-    expect(check("list-append", "ax1; ax2").provesNothing).toBe("no read saw another transaction's write");
+    expect(check("list-append", "ax1; ax2")).toEqual({
+      valid: "unknown",
+      anomalies: [],
+      provesNothing: "no read saw another transaction's write",
+    });
   });
 });
 

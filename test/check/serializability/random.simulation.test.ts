@@ -70,10 +70,14 @@ describe.each([
         const violated = isolationLevels.filter((level) => !isValid(events, level));
         counts.add(violated.length);
         isolationLevels.forEach((consistency, i) => {
-          const { valid, anomalies } = checkTransactions(history, { consistency });
+          const { valid, anomalies, provesNothing } = checkTransactions(history, { consistency });
           const wrong = anomalies.filter((each) => !isClosed(each) || !violated.slice(i).includes(levelOf(each)));
           const expected = !violated.includes(consistency);
-          expect([valid, anomalies.length === 0, wrong], `seed ${seed}`).toEqual([expected, expected, []]);
+          expect([valid, anomalies.length === 0, wrong], `seed ${seed}`).toEqual([
+            expected && (provesNothing === undefined || "unknown"),
+            expected,
+            [],
+          ]);
         });
       }
       expect(counts.size).toBeGreaterThan(2);
