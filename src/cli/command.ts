@@ -2,6 +2,7 @@
 import * as Args from "@oclif/core/args";
 import { Command as OclifCommand } from "@oclif/core/command";
 import { CLIError } from "@oclif/core/errors";
+import { concealed, withoutPasswords } from "../hosts/external/passwords.ts";
 import { UsageError } from "../sdk/core/errors.ts";
 import { wrapped } from "./errors.ts";
 
@@ -63,7 +64,8 @@ export abstract class Command extends OclifCommand {
 
   async #unexpected(words: readonly string[]): Promise<UsageError> {
     const hint = (await import("./hints.ts")).argumentHint(words, this.#flags, this.argv);
-    return new UsageError(`${this.id}: unexpected ${words.join(" ")}${hint}; see paxbench ${this.id} --help`);
+    const shown = words.map(concealed).join(" "); // They may be endpoints that were separated by spaces.
+    return new UsageError(`${this.id}: unexpected ${shown}${withoutPasswords(hint)}; see paxbench ${this.id} --help`);
   }
 
   #missing(): UsageError {

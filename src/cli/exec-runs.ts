@@ -11,7 +11,7 @@ import { NodeFailure, type NodeLogs } from "../hosts/exec/outcome.ts";
 import { jobsOf, runExperiment } from "../bench/run/experiment.ts";
 import { RunFailure } from "../bench/run/job.ts";
 import type { Outcome } from "../bench/run/outcome.ts";
-import { ResultFolder } from "../bench/run/result-folder.ts";
+import { ResultFolder, takeFolder } from "../bench/run/result-folder.ts";
 import { runDefaults } from "../bench/plan/flags.ts";
 import { planOf } from "../bench/plan/plan.ts";
 import type { Plan } from "../bench/plan/planned.ts";
@@ -164,6 +164,7 @@ export const keepEvidence = async (
   path: string,
   replay: string,
 ): Promise<{ readonly lines: string[]; readonly diagram: string | undefined }> => {
+  takeFolder(path, path);
   rmSync(path, { recursive: true, force: true });
   const folder = ResultFolder.create(path, "", new Date(), process.cwd());
   if (ended === null) return { lines: logs ? nodeFiles(folder.keepLogs(logs), path) : [], diagram: undefined };

@@ -21,6 +21,15 @@ export const intoFolder = async (
   work: () => Promise<boolean>,
 ): Promise<void> => {
   try {
+    await fill(command, folder, line, work);
+  } catch (error) {
+    if (!isRefusalToWrite(error)) throw error;
+    process.exitCode = reportError(error);
+  }
+};
+
+const fill: typeof intoFolder = async (command, folder, line, work) => {
+  try {
     if (await work()) {
       folder.complete();
     } else {
@@ -33,10 +42,6 @@ export const intoFolder = async (
     }
   } catch (error) {
     line.clear();
-    if (isRefusalToWrite(error)) {
-      process.exitCode = reportError(error);
-      return;
-    }
     if (!(error instanceof RunFailure)) throw error;
     if (error.cause instanceof UsageError && folder.result.runs.length === 0) {
       folder.discard();

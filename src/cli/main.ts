@@ -1,6 +1,7 @@
 /** The entry point of the command line: dispatches to a command, and turns errors into messages and exit codes. */
 import { writeSync } from "node:fs";
 import { userInfo } from "node:os";
+import { withoutPasswords } from "../hosts/external/passwords.ts";
 import { UsageError } from "../sdk/core/errors.ts";
 import { namesHarness } from "../sdk/core/thrown.ts";
 import { onNotice } from "../sdk/text/notices.ts";
@@ -55,7 +56,7 @@ function standInForAccount(): void {
 /** Handles an uncaught exception. If none of our files is on the stack, it came from a plug-in's timer or promise. */
 function onUncaught(error: unknown): void {
   if (isOutputError(error)) return;
-  const stack = (error instanceof Error ? error.stack : undefined) ?? String(error);
+  const stack = withoutPasswords((error instanceof Error ? error.stack : undefined) ?? String(error));
   const ours = namesHarness(stack);
   const [what, frame] = stack.split(/\n\s+at /);
   const line = `paxbench: a plug-in threw an uncaught exception, for example in a timer: ${oneLine(what!)} (${frame ?? "no stack"})`;

@@ -3,6 +3,8 @@ import { fileURLToPath } from "node:url";
 import { Config } from "@oclif/core/config";
 import { run } from "@oclif/core/run";
 import { settings } from "@oclif/core/settings";
+import { releaseFolders } from "../bench/run/claims.ts";
+import { concealedIn, forgetPasswords } from "../hosts/external/passwords.ts";
 import { watchMachine } from "../hosts/runtime/tuning/scheduling.ts";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
@@ -12,7 +14,9 @@ export const runCommand = async (name: string, args: string[]): Promise<void> =>
   watchMachine();
   settings.enableAutoTranspile = false; // oclif would look for a TypeScript loader; Node needs none
   await import("../../bin/register.js"); // our modules load faster with its hooks
-  await run([name, ...joinLists(args)], await Config.load({ root, ignoreManifest: true, userPlugins: false }));
+  const config = await Config.load({ root, ignoreManifest: true, userPlugins: false });
+  forgetPasswords();
+  await run([name, ...concealedIn(joinLists(args))], config).finally(releaseFolders);
 };
 
 /** Rejoins a flag's list that the shell has split because it was typed with spaces, as in `--vary clients=1, 2, 4`. */

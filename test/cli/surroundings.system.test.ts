@@ -1,7 +1,7 @@
 /** Commands on a full disk, with dead output, and under the signals of a terminal. */
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
@@ -73,6 +73,61 @@ test("a pause that the system refuses is an error", async () => {
     2,
     expect.stringMatching(/^paxbench: --scenario: cannot send SIGSTOP .*\n$/),
   ]);
+});
+
+test("a folder is refused while a command writes into it, and is free after a kill", async () => {
+  const sweep = "sweep -p raft --transport sim --warmup 0s --clients 1 --jobs 1 --vary duration=50ms,3000s --out used";
+  const { signal, ended } = start(sweep);
+  const outcomeOf = (line: string) => runCommand(line.split(" "), folder);
+  try {
+    await until(() => existsSync(join(folder, "used/runs/0.json")));
+    for (const line of [
+      sweep,
+      "sweep --resume used",
+      "run -p raft --transport sim --out used",
+      "saturate -p raft --out used",
+      "reproduce spanner-table3 --out used",
+      "report used",
+      "fuzz -p raft --out used",
+      "test -p raft --out used",
+    ])
+      expect({ line, ...(await outcomeOf(line)) }).toMatchObject({
+        line,
+        code: 2,
+        stderr: expect.stringMatching(/^paxbench: .*used: the folder is in use .*\n$/),
+      });
+  } finally {
+    signal("SIGKILL");
+    await ended;
+  }
+  expect((await outcomeOf("report used")).code).toBe(0);
+  expect(readdirSync(join(folder, "used")).filter((name) => name.includes("lock"))).toEqual([]);
+});
+
+test.each([
+  ["sweep", "runs/2.json", "2 runs in runs/; once there is space, use paxbench sweep --resume small-sweep"],
+  ["run", "2-raft-commit.hgrm", "2 runs in result.json"],
+])("on a full disk, %s names the file and counts the saved runs", async (command, file, saved) => {
+  // Node's error for a failed write has no path.
+  const preload = preloading(
+    `${command}-disk.cjs`,
+    `const fs = require("fs"), { writeFileSync } = fs;
+    let isFull = false;
+    fs.writeFileSync = (path, ...rest) => {
+      if ((isFull ||= String(path).includes("${file}"))) throw Object.assign(new Error("ENOSPC"), { code: "ENOSPC" });
+      writeFileSync(path, ...rest);
+    };`,
+  );
+  const out = `small-${command}`;
+  const load = `-p raft --transport sim --duration 50ms --warmup 0s --jobs 1 --repeat 4 --quiet --out ${out}`;
+  const [code, stderr] = await start(`${command} ${load} --conflict ${command === "run" ? "0" : "0,1"}`, preload).ended;
+  expect([code, ...stderr.trim().split("\n")]).toEqual([
+    74,
+    expect.stringMatching(`^paxbench: cannot write .*${out}/.*${file}: ENOSPC$`),
+    `paxbench: ${out} is incomplete, with ${saved}`,
+  ]);
+  const resumed = await runCommand(["sweep", "--resume", out, "--no-report"], folder);
+  expect(resumed.code).toBe(command === "sweep" ? 0 : 2);
 });
 
 describe.skipIf(process.platform !== "linux")("a command", () => {

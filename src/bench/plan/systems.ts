@@ -1,10 +1,11 @@
 /** Plans the systems that `-p` names besides protocols: those with an adapter, and the programs of `exec:`. */
 import { UsageError } from "../../sdk/core/errors.ts";
 import { maxReplicas } from "../../sdk/core/ids.ts";
-import { parseList, parseWhole } from "../../sdk/core/spelling.ts";
+import { parseWhole } from "../../sdk/core/spelling.ts";
 import { demandOf } from "../../hosts/plugins/demand.ts";
 import { installed, refuseBeyond, runningAt } from "../../hosts/external/find.ts";
 import { adapterAt, loadExternal } from "../../hosts/external/load.ts";
+import { endpointsIn } from "../../hosts/external/passwords.ts";
 import { isExec } from "../../hosts/plugins/alias.ts";
 import { listPlugins, loadWorkload } from "../../hosts/plugins/modules.ts";
 import { withFiles } from "../../hosts/plugins/option-files.ts";
@@ -159,7 +160,7 @@ const refuse = (flag: string, what: string, remedy: string, ...lifting: string[]
 };
 
 const parseEndpoints = (typed: string): readonly string[] => {
-  const endpoints = parseList(typed).map((endpoint) => endpoint.replace(/\/$/, ""));
+  const endpoints = endpointsIn(typed);
   const twice = endpoints.find((endpoint, i) => endpoints.indexOf(endpoint) < i);
   if (twice !== undefined) throw new UsageError(`--endpoints ${twice}: it is named twice`);
   if (endpoints.length <= maxReplicas) return endpoints;

@@ -1,6 +1,16 @@
 /** Keeps `results/latest`. It is a symbolic link or, where there are none, a file with the link's target in one line. */
-import { lstatSync, readFileSync, readlinkSync, renameSync, symlinkSync, unlinkSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import {
+  existsSync,
+  globSync,
+  lstatSync,
+  readFileSync,
+  readlinkSync,
+  renameSync,
+  symlinkSync,
+  unlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { basename, dirname, join, resolve } from "node:path";
 
 export const latestResult = join("results", "latest");
 
@@ -49,6 +59,21 @@ export const setLatest = (latest: string, target: string | null): void => {
     throw error;
   }
 };
+
+/** Undoes the change from `before` to `own`, whose folder was removed, unless another command has changed the link since. */
+export const restoreLatest = (latest: string, own: string, before: string | null): void => {
+  if (targetOf(latest) !== own) return;
+  const results = dirname(latest);
+  // The command that was the latest before may have removed its folder too.
+  const isGone = before !== null && !existsSync(resolve(results, before));
+  setLatest(latest, isGone ? newestIn(results) : before);
+};
+
+const newestIn = (results: string): string | null =>
+  globSync("*/*T*Z*/manifest.json", { cwd: results })
+    .map((file) => dirname(file))
+    .sort((a, b) => basename(a).localeCompare(basename(b)))
+    .at(-1) ?? null;
 
 /** This avoids `rmSync`, with which Node 24.4 to 24.13 refuse to remove a link to a folder. */
 const remove = (path: string): void => {

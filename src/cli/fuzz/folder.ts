@@ -2,13 +2,14 @@
  * Writes and merges the folders of `fuzz`. A folder has `fuzz.json`, and the diagram and case of the first failure. A
  * shard's folder also has `shard.json`, with everything that a merge needs.
  */
-import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { existsSync, readFileSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import { z } from "zod";
 import { UsageError } from "../../sdk/core/errors.ts";
 import { missingShards, maxShards, type ShardFolder } from "../../sdk/text/shard.ts";
 import { onOneLine } from "../../sdk/core/spelling.ts";
-import { writableFolder, writeWhole } from "../../bench/run/result-folder.ts";
+import { namesIn } from "../../bench/run/claims.ts";
+import { takeFolder, writeWhole } from "../../bench/run/result-folder.ts";
 import { failuresOf, mergeRanges, sumOf, type SeedRange } from "../../extras/fuzz/tally.ts";
 import { readShaped } from "../../sdk/text/shaped.ts";
 import { fuzzResult, resultFile, type FuzzResult, type FuzzViolation } from "./result.ts";
@@ -71,9 +72,8 @@ const shape = z.object({
 
 /** Validates the folder before a campaign starts. A repeated campaign replaces its files. May throw a `UsageError`. */
 export const prepareFuzzFolder = (folder: string): void => {
-  writableFolder("--out", folder);
-  if (!statSync(folder).isDirectory()) throw new UsageError(`--out ${folder}: is a file; name a folder`);
-  const other = readdirSync(folder).find((name) => !/^(?:fuzz\.json|shard\.json|.+-\d+\.(?:html|json))$/.test(name));
+  takeFolder(`--out ${folder}`, folder);
+  const other = namesIn(folder).find((name) => !/^(?:fuzz\.json|shard\.json|.+-\d+\.(?:html|json))$/.test(name));
   if (other !== undefined)
     throw new UsageError(`--out ${folder}: the folder has ${other}; use a new or empty folder, or one that fuzz wrote`);
 };

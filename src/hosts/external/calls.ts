@@ -1,4 +1,6 @@
 /** Helpers for calls into an adapter, which may throw anything or never return. */
+import { UsageError } from "../../sdk/core/errors.ts";
+import { withoutPasswords } from "./passwords.ts";
 
 /** Returns the call's result, or rejects after `ms`. */
 export const within = async <T>(ms: number, call: () => Promise<T>): Promise<T> => {
@@ -13,7 +15,14 @@ export const within = async <T>(ms: number, call: () => Promise<T>): Promise<T> 
 
 /** Describes an error in one line. It includes the cause, because the errors of `fetch` say little without it. */
 export const reasonOf = (error: unknown): string => {
-  if (!(error instanceof Error)) return String(error);
-  const own = error.message.split("\n")[0]!;
+  if (!(error instanceof Error)) return withoutPasswords(String(error));
+  const own = withoutPasswords(error.message).split("\n")[0]!;
   return error.cause instanceof Error ? `${own}: ${reasonOf(error.cause)}` : own;
+};
+
+/** Returns a copy of an adapter's error that can be shown. Its stack still says where the adapter has thrown it. */
+export const shownError = (error: unknown): Error => {
+  if (error instanceof UsageError) return new UsageError(withoutPasswords(error.message));
+  const stack = error instanceof Error ? withoutPasswords(error.stack ?? "") : "";
+  return Object.assign(new Error(reasonOf(error)), { stack });
 };

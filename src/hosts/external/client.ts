@@ -88,7 +88,7 @@ export class ExternalClient {
     if (!isUnknown) this.#quota?.release(reserved, this.#listener.now / 1000);
     if (attempt.signal.aborted) return;
     this.#attempts.delete(client);
-    if (outcome instanceof UsageError) return this.#listener.refused(to, outcome.message);
+    if (outcome instanceof UsageError) return this.#listener.refused(to, reasonOf(outcome));
     if (outcome instanceof Error) {
       this.failures.add(to, this.#listener.now, reasonOf(outcome));
       return isUnknown ? this.#listener.abandoned(client) : this.#listener.answered({ client, sequence, result: null });

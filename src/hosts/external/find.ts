@@ -6,6 +6,7 @@ import { delimiter, resolve } from "node:path";
 import { UsageError } from "../../sdk/core/errors.ts";
 import { reasonOf, within } from "./calls.ts";
 import type { Demand } from "../plugins/demand.ts";
+import { revealed } from "./passwords.ts";
 import { isTooFull, spaceText } from "./quota.ts";
 import type { Connection, Environment, ExternalSystem, MemberProgram, MemberStatus } from "./system.ts";
 
@@ -134,12 +135,13 @@ const askEach = <T>(
   Promise.all(
     endpoints.map(async (endpoint) => {
       const where = `--endpoints ${endpoint}`;
-      const member = withContext(where, () => system.connect(endpoint, newPrefix()));
+      const real = revealed(endpoint);
+      const member = withContext(where, () => system.connect(real, newPrefix()));
       try {
         return await within(callTimeout, () => ask(member));
       } catch (error) {
         const silent = `no ${system.name} answers there (${reasonOf(error)}); list the members of a running cluster`;
-        throw new UsageError(`${where}: ${error instanceof UsageError ? error.message : silent}`);
+        throw new UsageError(`${where}: ${error instanceof UsageError ? reasonOf(error) : silent}`);
       } finally {
         member.close?.();
       }

@@ -1,5 +1,5 @@
 /** The entry point of `report --paper`: writes PDF figures, their captions, LaTeX tables and a sample document. */
-import { mkdir, rm, writeFile } from "node:fs/promises";
+import { mkdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { type ColumnFigure, inColumn } from "../figures/column.ts";
 import { endingOf } from "../figures/figures.ts";
@@ -20,6 +20,7 @@ import { latexOf } from "./tabular.ts";
 import { forFigures } from "../../bench/inputs.ts";
 import { caveatsIn } from "../../bench/result/caveats.ts";
 import { distinct } from "../../sdk/core/lists.ts";
+import { replaceFile } from "../../sdk/text/replace-file.ts";
 
 /**
  * Writes the folder `paper/` of a report, and returns its files relative to the report's folder. The first
@@ -101,7 +102,7 @@ async function replaceFiles(folder: string, files: ReadonlyMap<string, string | 
   const paper = join(folder, "paper");
   await mkdir(paper, { recursive: true });
   for (const file of await paperFilesIn(folder)) await rm(join(paper, file), { force: true });
-  for (const [file, content] of files) await writeFile(join(paper, file), content);
+  for (const [file, content] of files) replaceFile(join(paper, file), content);
 }
 
 /** Returns a title that can stand alone. The terms that follow the title in a report are among the conditions. */

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { runDefaults } from "../../../src/bench/plan/flags.ts";
+import { releaseFolders } from "../../../src/bench/run/claims.ts";
 import { SweepFolder } from "../../../src/bench/sweep/folder.ts";
 import { planSweep } from "../../../src/bench/sweep/plan.ts";
 import { runCommand } from "../../support/terminal.ts";
@@ -18,6 +19,7 @@ test("a resumed sweep of 0.5.0 keeps its generators, names them, and checks what
     vary: ["transport=inproc,tcp"],
   };
   await SweepFolder.create(path, { ...(await planSweep(asked, path)), generators: 2 }, [], path);
+  releaseFolders();
 
   const { code, stdout, stderr } = await runCommand(["sweep", "--resume", path, "--no-report"], path, { replies: 100 });
   expect([code, stderr]).toEqual([0, ""]);

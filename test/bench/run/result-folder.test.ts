@@ -34,3 +34,18 @@ test("without symbolic links, paths through results/latest lead to the last resu
   fs.writeFileSync(latest, '{"type":"invoke"}\n');
   expect(throughLatest(latest)).toBe(latest);
 });
+
+test("a discarded result leaves results/latest to the newest one that is kept", () => {
+  const root = join(cwd, "several");
+  const create = (second: number): ResultFolder => {
+    const folder = ResultFolder.create(undefined, "raft", new Date(1000 * second), root);
+    folder.write("manifest.json", "{}");
+    return folder;
+  };
+  const latest = () => realpathSync(join(root, "results/latest"));
+  const [interrupted, kept] = [create(0), create(1)];
+  interrupted.discard();
+  expect(latest()).toBe(kept.path);
+  for (const folder of [create(2), create(3)]) folder.discard();
+  expect(latest()).toBe(kept.path);
+});

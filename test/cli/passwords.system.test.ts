@@ -1,0 +1,92 @@
+/** The password of an endpoint reaches the adapter, and nothing else. */
+import { createHash } from "node:crypto";
+import { globSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { folderWith } from "../support/saved.ts";
+import { runCommand } from "../support/terminal.ts";
+
+const endpoint = "map://app:sesame,@/sesame@one";
+const shown = "map://app:***@one";
+
+const adapter = `
+import { defineExternal } from "paxbench/external";
+const store = new Map();
+let calls = 0;
+export default defineExternal({
+  name: "map", summary: "a Map", operations: ["get", "put"],
+  connect: (endpoint) => ({
+    async status() {
+      if (endpoint !== "${endpoint}") throw new Error("cannot reach " + endpoint);
+      return { version: "1.0", ready: true };
+    },
+    clear: async () => store.clear(),
+    async execute({ type, key, value }) {
+      if (++calls % 20 === 0) throw new Error("lost " + endpoint);
+      if (type === "put") store.set(key, value);
+      return { ok: true, value: type === "get" ? (store.get(key) ?? null) : null };
+    },
+  }),
+});`;
+
+const load = "-p ./map.js --warmup 0 --duration 200ms --set think=1";
+
+/** Runs a command, and checks that its output has no password. */
+const run = async (cwd: string, line: string) => {
+  const ended = await runCommand(line.split(" "), cwd, { replies: 50 });
+  expect(ended.stdout + ended.stderr).not.toContain("sesame");
+  return ended;
+};
+
+const filesWith = (text: string, folder: string): string[] =>
+  globSync("**/*.*", { cwd: folder }).filter((file) => readFileSync(join(folder, file), "utf8").includes(text));
+
+test("the files of a run have no password", async () => {
+  const cwd = folderWith({ "map.js": adapter });
+  expect(await run(cwd, `run ${load} --clients 2 --endpoints=${endpoint} --out o --json`)).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining(`lost ${shown}`),
+  });
+  expect(filesWith("sesame", join(cwd, "o"))).toEqual([]);
+  expect(filesWith(shown, join(cwd, "o"))).toContain("manifest.json");
+});
+
+test.each([
+  `run -p ./map.js --endpoints ${endpoint}2`,
+  `run -p ./map.js --endpoints ${endpoint},${endpoint}`,
+  `run -p raft --endpoints ${endpoint}`,
+  `saturate -p etcd --endpoints ${endpoint}`,
+  `run -p ./map.js --endpoints ${endpoint} --clients 1,2`,
+  `run -p ./map.js --endpoints map://two ${endpoint}`,
+  `run -p ./map.js --endpoint ${endpoint}`,
+  `sweep -p ./map.js --vary endpoints=${endpoint}`,
+  `etcd --endpoints ${endpoint}`,
+])("a refusal has no password: %s", async (line) => {
+  expect((await run(folderWith({ "map.js": adapter }), line)).code).toBe(2);
+});
+
+test("a sweep resumes with --endpoints, or with the password that 1.4.0 has stored", async () => {
+  const cwd = folderWith({ "map.js": adapter });
+  const folder = join(cwd, "o");
+  const resume = (more = "") => {
+    rmSync(join(folder, "runs/1.json"), { force: true });
+    return run(cwd, `sweep --resume o --no-report${more}`);
+  };
+  expect((await run(cwd, `sweep ${load} --clients 1,2 --endpoints ${endpoint} --out o --no-report`)).code).toBe(0);
+  expect(await resume()).toMatchObject({
+    code: 2,
+    stderr: `paxbench: ${shown}: results do not keep passwords; pass --endpoints with the password in place of ***\n`,
+  });
+  expect(await resume(` --endpoints ${endpoint}2`)).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining(`the sweep began with ${shown};`),
+  });
+  expect((await resume(` --endpoints ${endpoint}`)).code).toBe(0);
+  expect(filesWith("sesame", folder)).toEqual([]);
+
+  const file = join(folder, "sweep.json");
+  const content = JSON.stringify(JSON.parse(readFileSync(file, "utf8")).content).replaceAll(shown, endpoint);
+  writeFileSync(file, `{"sha256":"${createHash("sha256").update(content).digest("hex")}","content":${content}}`);
+  expect((await resume()).code).toBe(0);
+  expect(filesWith("sesame", folder)).toEqual(["sweep.json"]);
+});
