@@ -95,6 +95,97 @@ test("its buttons crash, pause, cut, heal and change members", async () => {
   expect(oddities).toEqual([]);
 });
 
+test("Enter sends the request that the form shows", async () => {
+  const service = await Service.start("-p raft --replicas 1 --spares 0 --data enter --timeout 60s".split(" "), folder);
+  onTestFinished(() => service.stop());
+  await service.ask("PUT", "/v1/kv/config", "precious");
+  const { page, oddities, press } = await opened(service.url);
+  const sent = [];
+  page.on("request", (request) => {
+    if (request.url().includes("/v1/kv/")) sent.push([request.method(), request.url(), request.postData()]);
+  });
+  const answers = (text) => page.locator("output").getByText(text).waitFor();
+  /** Returns the request that was shown before Enter. */
+  const enter = async (label, text) => {
+    await page.getByLabel(label).fill(text);
+    const shown = await page.locator(".curl").textContent();
+    await page.getByLabel(label).press("Enter");
+    return shown;
+  };
+  const [greeting, config] = ["greeting", "config"].map((key) => `${service.url}/v1/kv/${key}`);
+
+  expect(await enter("Value", "first")).toBe(`curl -X PUT -d first ${greeting}`);
+  await answers('"revision":2');
+  await press("read");
+  await answers("first");
+  expect(await enter("Key", "config")).toBe(`curl ${config}`);
+  await answers('"key":"config"');
+  expect((await service.ask("GET", "/v1/kv/config")).json.value).toBe("precious");
+  await press("write");
+  await answers('"revision":3');
+  await enter("Key", "");
+  await press("read");
+  expect(await enter("Key", "greeting")).toBe(`curl -X PUT -d first ${greeting}`);
+  await answers('"revision":4');
+  expect(sent).toEqual([
+    ["PUT", greeting, "first"],
+    ["GET", greeting, null],
+    ["GET", config, null],
+    ["PUT", config, "first"],
+    ["PUT", greeting, "first"],
+  ]);
+  expect(oddities).toEqual([]);
+});
+
+test("a refused step is no event, and its refusal goes with its cause", async () => {
+  const service = await Service.start(["-p", "raft", "--data", "refused", "--timeout", "60s"], folder);
+  onTestFinished(() => service.stop());
+  const { page, oddities, press, says, lists } = await opened(service.url);
+  const steps = () =>
+    page
+      .getByRole("listitem")
+      .getByText(/^(crash|restart|add|remove) /)
+      .allTextContents();
+  const refusal = page.getByRole("alert").getByText("have no quorum");
+  await says("Serving");
+  for (const replica of [0, 1]) await press(`crash replica ${replica}`);
+  await says("No quorum, 1 of 3 members");
+  for (const name of ["add replica 3", "remove replica 0"]) {
+    const [response] = await Promise.all([page.waitForResponse("**/v1/cluster/steps"), press(name)]);
+    expect(response.status()).toBe(409);
+  }
+  for (let polls = 0; polls < 3; polls++) await page.waitForResponse("**/v1/cluster");
+  expect(await refusal.isVisible()).toBe(true);
+  expect(await steps()).toEqual(["crash replica 1", "crash replica 0"]);
+
+  for (const restart of [0, 1]) await service.step({ restart });
+  await says("Serving");
+  expect([await refusal.count(), await page.getByRole("button", { name: "force the change" }).count()]).toEqual([0, 0]);
+  await press("add replica 3");
+  await lists("the members are 0, 1, 2, 3");
+  expect((await steps()).slice(0, -2)).toEqual(["add replica 3", "restart replica 1", "restart replica 0"]);
+  expect(oddities).toEqual([]);
+});
+
+test("with partitions, a step is one event, and a refusal belongs to its group", async () => {
+  const cluster = "-p raft --partitions 2 --spread --spares 0 --data groups --timeout 60s";
+  const service = await Service.start(cluster.split(" "), folder);
+  onTestFinished(() => service.stop());
+  const { page, oddities, shows, press, says, lists } = await opened(service.url);
+  await says("Serving");
+  await press("heal all");
+  await lists("heal");
+  expect(await page.getByRole("listitem").getByText("heal").count()).toBe(1);
+  await press("crash replica 2");
+  await shows(2, "down");
+  await press("remove replica 1");
+  const force = page.getByRole("button", { name: "force the change" });
+  await force.waitFor();
+  await press("partition 1");
+  await force.waitFor({ state: "hidden" });
+  expect(oddities).toEqual([]);
+});
+
 test("a visitor writes a key, starts the load, and sees an outage and its end", wide, async () => {
   const service = await Service.start(["-p", "raft", "--timeout", "20s", "--data", "outage"], folder);
   onTestFinished(() => service.stop());

@@ -9,7 +9,7 @@ import type { GroupId, NodeId } from "../../cluster/group/spec.ts";
 import { faultText } from "../../report/faults.ts";
 import type { ReplicaState } from "../../hosts/runtime/node/request-stats.ts";
 import { Monitor, type Surroundings } from "./monitor.ts";
-import type { ClusterEvent, Seen } from "./overview.ts";
+import { eventOf, type ClusterEvent, type Seen } from "./overview.ts";
 import type { RunningRange } from "./running-partitions.ts";
 
 const maxEvents = 100;
@@ -88,8 +88,7 @@ export class ClusterMonitor {
 
   /** Notes an event of the whole cluster. */
   note(text: string, mark?: string): void {
-    this.#notes.push({ time: Date.now() / 1000, kind: "info", text, ...(mark !== undefined && { mark }) });
-    if (this.#notes.length > maxEvents) this.#notes.shift();
+    this.#add({ time: Date.now() / 1000, kind: "info", text, ...(mark !== undefined && { mark }) });
   }
 
   record(node: NodeId, state: ReplicaState): void {
@@ -115,9 +114,13 @@ export class ClusterMonitor {
     return layout.groupsOn(layout.groups[groupOfScope(fault, layout.manager)]!.nodes[0]!);
   }
 
-  /** Notes a step that is about to be injected. */
+  /** Notes a step as one event, before its effects show. */
   injecting(fault: Fault): void {
     if (fault.type === "move") return this.note(faultText(fault));
+    if (isClusterWide(fault)) {
+      for (const { overview } of this.groups) overview.hitBy(fault);
+      return this.#add(eventOf(fault));
+    }
     // An event gets the name of the group that notes it.
     const { partition: _partition, manager: _manager, ...unscoped } = fault;
     const groups = changesMembers(fault) ? [groupOfScope(fault, this.layout.manager)] : this.groupsHitBy(fault);
@@ -126,6 +129,11 @@ export class ClusterMonitor {
 
   stop(): void {
     for (const monitor of this.groups) monitor.stop();
+  }
+
+  #add(event: ClusterEvent): void {
+    this.#notes.push(event);
+    if (this.#notes.length > maxEvents) this.#notes.shift();
   }
 
   #replicaOn(node: NodeId): ReplicaId {

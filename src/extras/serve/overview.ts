@@ -50,6 +50,16 @@ const outages: Partial<Record<State, string>> = {
   stalled: "requests stall",
 };
 
+export const eventOf = (fault: Fault): ClusterEvent => {
+  const text = faultText(fault);
+  return {
+    time: Date.now() / 1000,
+    kind: fault.type === "heal" || fault.type === "restart" ? "repair" : "fault",
+    text: "replica" in fault ? text.replace(/\b\d+/, "replica $&") : text,
+    mark: text.replace(/ for .*/, ""),
+  };
+};
+
 export class Overview {
   readonly availability: Availability;
   readonly events: GroupEvent[] = [];
@@ -68,17 +78,14 @@ export class Overview {
     this.#add({ time: Date.now() / 1000, kind, text, ...(mark !== undefined && { mark }) });
   }
 
-  /** Notes a step that is about to be injected. Its replicas are named by number. */
+  /** Notes a step of this group, before its effects show. Its replicas are named by number. */
   injecting(fault: Fault): void {
-    const text = faultText(fault);
-    const kind = fault.type === "heal" || fault.type === "restart" ? "repair" : "fault";
-    this.#add({
-      time: Date.now() / 1000,
-      kind,
-      text: "replica" in fault ? text.replace(/\b\d+/, "replica $&") : text,
-      mark: text.replace(/ for .*/, ""),
-      changesMembers: changesMembers(fault),
-    });
+    this.#add({ ...eventOf(fault), changesMembers: changesMembers(fault) });
+    this.hitBy(fault);
+  }
+
+  /** Is like `injecting`, for a step whose event is listed elsewhere. */
+  hitBy(fault: Fault): void {
     if (fault.type === "crash") this.#crashed.push(fault.replica);
     this.availability.changed(performance.now());
   }

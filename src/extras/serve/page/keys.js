@@ -1,6 +1,6 @@
 // The form that writes and reads a key, and shows the same request for curl.
 import { Component } from "./preact.js";
-import { html, may, request, session } from "./session.js";
+import { html, request, session } from "./session.js";
 
 /** A reply is cut after this many characters. */
 const longestReply = 400;
@@ -18,34 +18,38 @@ const curlOf = ({ method, key, value }) =>
   ].join(" ");
 
 export class Keys extends Component {
-  state = { method: may("write") ? "PUT" : "GET", key: "greeting", value: "hello", isOpen: false, reply: null };
+  state = { method: "PUT", key: "greeting", value: "hello", isOpen: false, reply: null };
 
   render(_, { key, value, isOpen, reply }) {
     const field = (name) => (event) => this.setState({ [name]: event.target.value });
     const writes = session.cluster.role !== "read";
+    const method = writes ? this.state.method : "GET";
     // One request at a time leaves the browser's few connections to the polls and the buttons.
     const disabled = isOpen || session.isGone;
+    // Enter presses a form's first submit button, so only the button of the request that is shown has that type.
+    const button = (own, label) =>
+      html`<button type=${own === method ? "submit" : "button"} disabled=${disabled} onClick=${(event) => this.#send(event, own)}>${label}</button>`;
     return html`<section class="keys">
       <h2>${writes ? "Write and read a key" : "Read a key"}</h2>
-      <form onSubmit=${(event) => this.#send(event)}>
+      <form>
         <label>Key <input required value=${key} onInput=${field("key")} autocapitalize="off" spellcheck=${false} /></label>
         ${
           writes &&
           html`<label>Value <input value=${value} onInput=${field("value")} autocapitalize="off" /></label>
-          <button value="PUT" disabled=${disabled}>write</button>`
+          ${button("PUT", "write")}`
         }
-        <button value="GET" disabled=${disabled}>read</button>
+        ${button("GET", "read")}
       </form>
-      <pre class="curl">${curlOf(this.state)}</pre>
+      <pre class="curl">${curlOf({ method, key, value })}</pre>
       <output class=${reply?.ok === false ? "refused" : ""}>
         ${isOpen ? "Waiting for the reply…" : reply && html`<b>${reply.head}</b> ${reply.text}`}
       </output>
     </section>`;
   }
 
-  async #send(event) {
+  async #send(event, method) {
     event.preventDefault();
-    const method = event.submitter.value;
+    if (!event.target.form.reportValidity()) return;
     this.setState({ method, isOpen: true });
     this.setState({ reply: await this.#ask(method), isOpen: false });
   }

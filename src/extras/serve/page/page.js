@@ -4,7 +4,7 @@ import { Groups, isDegraded, isOut } from "./groups.js";
 import { Keys } from "./keys.js";
 import { render } from "./preact.js";
 import { Links, Replicas } from "./replicas.js";
-import { act, clock, html, may, poll, request, session, shownGroup, signIn, signOut, stepsUrl } from "./session.js";
+import { act, clock, force, html, may, poll, request, session, shownGroup, signIn, signOut } from "./session.js";
 
 const minutes = (seconds) => `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, "0")}`;
 
@@ -75,7 +75,7 @@ const submitToken = (event) => {
 
 const Refusal = ({ refusal, forceable }) => html`<div class="refusal" hidden=${refusal === ""}>
   <p role="alert">${refusal}</p>
-  ${forceable !== null && may("admin") && html`<button onClick=${() => act("POST", stepsUrl(true), forceable)}>force the change</button>`}
+  ${forceable !== null && may("admin") && html`<button onClick=${() => force(forceable)}>force the change</button>`}
 </div>`;
 
 const Page = ({ cluster, isGone, token, needsToken }) => {

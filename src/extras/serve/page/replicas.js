@@ -1,17 +1,11 @@
 // The cards of the replicas and the table of their links, with the buttons that inject faults.
-import { count, html, inject, may, session, shownGroup } from "./session.js";
+import { conditionOf, count, html, inject, linkOf, may, runs, session, shownGroup } from "./session.js";
 
 const allows = (step) => may("admin") && session.cluster.steps.includes(Object.keys(step)[0]);
 
 const Step = ({ steps, label, of, disabled = false }) =>
   allows(steps[0]) &&
   html`<button aria-label=${of === undefined ? label : `${label} ${of}`} disabled=${disabled} onClick=${() => inject(...steps)}>${label}</button>`;
-
-const conditionOf = ({ condition }) => (session.isGone ? "unknown" : condition);
-const runs = (replica) => ["up", "no-quorum", "cut-off"].includes(conditionOf(replica));
-
-/** A link whose replicas do not both run is neither up nor cut. */
-const linkOf = (from, to) => (!runs(from) || !runs(to) ? "absent" : from.reaches.includes(to.replica) ? "up" : "cut");
 
 const Replica = ({ shown }) => {
   const { replica, member, executed, handled, handledPerSec, status, process } = shown;

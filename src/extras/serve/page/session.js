@@ -16,8 +16,9 @@ const stored = sessionStorage.getItem("token");
 
 /**
  * `cluster` is the latest reply of /v1/cluster, and `isGone` says that the poll after it has failed. `refusal` is the
- * error of the last action, and `forceable` is the refused step, if it can be forced. `selected` is the index
- * of the group that is shown. `changed` redraws the page.
+ * error of the last action, and `forceable` is the refused request, if it can be forced. `refusedIn` is the situation
+ * that the first poll after the refusal has found. `selected` is the index of the group that is shown. `changed` redraws
+ * the page.
  */
 export const session = {
   cluster: null,
@@ -26,12 +27,34 @@ export const session = {
   needsToken: false,
   refusal: "",
   forceable: null,
+  refusedIn: null,
   selected: 0,
   changed: () => {},
 };
 
 /** Returns the selected group. Without partitions, that is the cluster. */
 export const shownGroup = () => session.cluster.groups?.[session.selected] ?? session.cluster;
+
+export const conditionOf = ({ condition }) => (session.isGone ? "unknown" : condition);
+export const runs = (replica) => ["up", "no-quorum", "cut-off"].includes(conditionOf(replica));
+
+/** A link whose replicas do not both run is neither up nor cut. */
+export const linkOf = (from, to) =>
+  !runs(from) || !runs(to) ? "absent" : from.reaches.includes(to.replica) ? "up" : "cut";
+
+/**
+ * Returns a text that changes with anything that a refusal may depend on. It leaves out the leader, because the election
+ * after a crash would remove a refusal that still holds.
+ */
+const situationOf = ({ cluster, isGone, selected }) => {
+  const groups = cluster === null ? [] : (cluster.groups ?? [cluster]);
+  const replicas = groups.map((group) =>
+    group.replicas.map((from, _, all) => [from.member, runs(from), all.map((to) => linkOf(from, to))]),
+  );
+  return JSON.stringify([isGone, selected, replicas, cluster?.changing, cluster?.ranges]);
+};
+
+const refuse = (refusal, forceable = null) => Object.assign(session, { refusal, forceable, refusedIn: null });
 
 /** Returns whether the service is there, and the visitor's token has at least this role. */
 export const may = (role) => {
@@ -50,7 +73,8 @@ const keepToken = (token) => {
 
 export const signOut = (refusal = "") => {
   keepToken(null);
-  Object.assign(session, { cluster: null, isGone: false, needsToken: true, refusal, forceable: null });
+  Object.assign(session, { cluster: null, isGone: false, needsToken: true });
+  refuse(refusal);
   session.changed();
 };
 
@@ -58,7 +82,8 @@ export const signIn = (token) => {
   const odd = oddIn(token);
   if (odd !== undefined) return signOut(`A token has only ASCII characters and no spaces, but this one has "${odd}".`);
   keepToken(token);
-  Object.assign(session, { needsToken: false, refusal: "" });
+  session.needsToken = false;
+  refuse("");
   void poll();
 };
 
@@ -72,12 +97,14 @@ export const poll = async () => {
     if (response.status === 401) return signOut(token === null ? "" : "The service does not know this token.");
     session.isGone = !response.ok;
     if (response.ok) session.cluster = reply;
-    else if (response.status < 500) session.refusal = reply.message;
+    else if (response.status < 500) refuse(reply.message);
   } catch {
     session.isGone = true;
     // The service does not even read a request whose token is too long.
     if (session.cluster === null && token !== null) return signOut("The service has not accepted this token.");
   }
+  const situation = situationOf(session);
+  if (situation !== (session.refusedIn ??= situation)) refuse("");
   session.changed();
 };
 
@@ -86,17 +113,20 @@ export const act = async (method, path, step) => {
   try {
     const response = await request(path, { method, body: JSON.stringify(step) });
     const reply = await response.json();
-    Object.assign(session, { refusal: response.ok ? "" : reply.message, forceable: reply.forceable ? step : null });
+    refuse(response.ok ? "" : reply.message, reply.forceable ? { path, step } : null);
   } catch {
     // The poll shows that the service is gone.
   }
   await poll();
 };
 
+/** Repeats a refused step in its own group, whichever is selected now. */
+export const force = ({ path, step }) => act("POST", `${path}${path.includes("?") ? "&" : "?"}force=true`, step);
+
 /** Returns the URL for a step in the selected group. */
-export const stepsUrl = (force = false) => {
+const stepsUrl = () => {
   const { partition, manager } = shownGroup();
-  const query = Object.entries({ partition, manager, force: force || undefined }).filter(([, is]) => is !== undefined);
+  const query = Object.entries({ partition, manager }).filter(([, is]) => is !== undefined);
   return `v1/cluster/steps${query.length === 0 ? "" : `?${new URLSearchParams(query)}`}`;
 };
 
