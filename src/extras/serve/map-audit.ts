@@ -28,7 +28,10 @@ export const lostMove = (links: Links, states: ReadonlyMap<NodeId, ReplicaState>
   return null;
 };
 
-/** Logs a line whenever the manager turns out to have lost a move, until `signal` aborts. */
+/**
+ * Logs a line whenever the manager turns out to have lost a move, until `signal` aborts. If the partitions have lost the move
+ * too, the gateway goes back to the manager's map, because it would otherwise never reach that range again.
+ */
 export const auditMap = async (
   links: Links,
   sessions: Sessions,
@@ -42,12 +45,18 @@ export const auditMap = async (
   for (let isLogged = false; !signal.aborted; await env.sleep(auditInterval)) {
     const before = new Map(states);
     const maps = [...before.values()].flatMap(({ map }) => map ?? []);
-    if (maps.length === 0 || maps.some((map) => lostMove(links, before, map) === null)) isLogged = false;
+    const known = sessions.map;
+    const isCurrent = (map: RangeMap): boolean =>
+      map.version >= (known?.version ?? 0) && lostMove(links, before, map) === null;
+    if (maps.length === 0 || maps.some(isCurrent)) isLogged = false;
     else if (!isLogged) {
       // The manager's reports may only be late, so its log decides.
       const read = await sessions.submitToManager({ type: "get", key: mapKey }, env.now() + managerTimeout);
-      const line = read && lostMove(links, before, decodeMap(read.result.value, layout.ranges));
+      if (read === null) continue;
+      const map = decodeMap(read.result.value, layout.ranges);
+      const line = lostMove(links, before, map);
       if (line !== null) log(line);
+      else if (map.version < (known?.version ?? 0)) sessions.map = map;
       isLogged = line !== null;
     }
   }

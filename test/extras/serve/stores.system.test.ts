@@ -1,5 +1,5 @@
 /** Gateways that start without a quorum, and stores that are restarted or replaced. */
-import { rmSync } from "node:fs";
+import { globSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { until } from "../../support/cluster.ts";
@@ -16,6 +16,7 @@ const single = "-p raft --replicas 1 --spares 0 --data data --timeout 60s";
 const write = async (service) => (await service.ask("PUT", "/v1/kv/k", "v")).headers.get("Paxbench-Cursor");
 const read = (service, more = "") => service.ask("GET", `/v1/kv/k?consistency=sequential${more}`);
 const etagAt = async (service) => (await service.ask("GET", "/v1/kv/k")).headers.get("ETag");
+const lossesOf = ({ log }) => log.split("\n").filter((line) => line.includes("vanished"));
 
 test("sequential reads need no quorum, unless the gateway has never seen one and gets no bound", async () => {
   const folder = folderWith();
@@ -79,4 +80,44 @@ test("a gateway that outlives its store ends its subscriptions, and serves the n
   expect([Number(cursor), cursor.slice(1) === old.slice(1)]).toEqual([1, false]);
   expect([await etagAt(second), await etagAt(gateway)]).toEqual([`"${cursor}"`, `"${cursor}"`]);
   expect(await gateway.events("/v1/watch?after=0", 2)).toMatchObject([{}, { type: "put", id: cursor }]);
+  await until(() => lossesOf(gateway).length > 0);
+  expect(lossesOf(gateway)).toEqual([
+    expect.stringContaining("the store that this gateway served has vanished: the replicas have lost"),
+  ]);
+});
+
+test("an idle gateway says once that the folders were deleted, and nothing at a restart with them", async () => {
+  const folder = folderWith();
+  const first = await started("-p raft --data data --timeout 60s --no-store-identity", folder);
+  const gateway = await started("--cluster data/cluster.yaml --timeout 60s --no-store-identity", folder);
+  const startAll = () => started("--cluster data/cluster.yaml --id all --timeout 60s", folder);
+  await write(gateway);
+  await first.step({ crash: "leader" });
+  await write(gateway);
+  await first.stop();
+  const restarted = await startAll();
+  expect(await write(gateway)).toBe("3");
+  await restarted.stop();
+  expect(lossesOf(gateway)).toEqual([]);
+
+  for (const name of globSync("data/replica-*", { cwd: folder })) rmSync(join(folder, name), { recursive: true });
+  await startAll();
+  await until(() => lossesOf(gateway).length > 0);
+  expect(await write(gateway)).toBe("1");
+  await gateway.stop();
+  expect(lossesOf(gateway)).toHaveLength(1);
+});
+
+test("a gateway notices the loss of a range that had moved, and serves it again", async () => {
+  const folder = folderWith();
+  const first = await started(`${single} --partitions 2 --durability none`, folder);
+  const gateway = await started("--cluster data/cluster.yaml --timeout 60s", folder);
+  await first.step({ move: { range: 1, to: 0 } });
+  await until(async () => (await gateway.cluster()).ranges[1].partition === 0);
+  await gateway.ask("PUT", "/v1/kv/z", "v");
+  await first.stop();
+  await started("--cluster data/cluster.yaml --id all --timeout 60s", folder);
+  await until(() => lossesOf(gateway).length > 0);
+  expect((await gateway.ask("GET", "/v1/kv/z")).status).toBe(404);
+  expect(lossesOf(gateway)).toEqual([expect.stringContaining("has vanished in range 1: ")]);
 });

@@ -31,6 +31,7 @@ const [maxPending, maxTotalPending] = [1000, 2000];
 const leaderCheckInterval = 250;
 
 export class EtcdServer {
+  readonly store: EtcdStore;
   readonly #listening: EtcdListening;
   readonly #timeout: number;
   readonly #cluster: Cluster;
@@ -51,6 +52,7 @@ export class EtcdServer {
   constructor(listening: EtcdListening, parts: ClusterParts, timeout: number, title: string) {
     const cluster = new Cluster(parts);
     const store = new EtcdStore(cluster, { quota: listening.quota, timeout });
+    this.store = store;
     this.#listening = listening;
     this.#timeout = timeout;
     this.#cluster = cluster;

@@ -81,7 +81,14 @@ export interface ReadOptions {
 /** Adds the replica that has answered to a result. */
 export type At<T> = T & { readonly replica: ReplicaId };
 
-/** Emits `replaced` when the replicas turn out to have another store than before. */
+/** What a gateway knew when a request began. */
+interface Before {
+  readonly revision: number;
+  /** The number of stores that had vanished. */
+  readonly losses: number;
+}
+
+/** Emits `replaced` when the replicas turn out to have another store than before, or an earlier state of it. */
 export class Gateway extends EventEmitter<{ replaced: [] }> {
   readonly #range: RangeId;
   readonly #links: Links;
@@ -91,6 +98,8 @@ export class Gateway extends EventEmitter<{ replaced: [] }> {
   readonly #questions: Questions;
   readonly #answers = new Budget(maxAnswered);
   #seen: Cursor = { revision: 0, store: 0 };
+  /** The identities of the stores that have vanished. */
+  readonly #lost: number[] = [];
   /**
    * This becomes true with the first linearizable result. Until then, an earlier incarnation of this gateway may have
    * shown a higher revision.
@@ -132,7 +141,7 @@ export class Gateway extends EventEmitter<{ replaced: [] }> {
   call(asked: Call, replica?: ReplicaId): Promise<At<Reply> | null> {
     return this.admitted(async (deadline) => {
       const home = this.#home(replica);
-      const before = this.#seen;
+      const before = this.#before;
       const store = this.proposeIdentity();
       const operation = { type: "swap", key: serviceKey, value: encode(call, { ...asked, store }) } as const;
       const answered = await this.#answers.spend(longestAnswerTo(asked), () =>
@@ -269,20 +278,29 @@ export class Gateway extends EventEmitter<{ replaced: [] }> {
    * and notes nothing, if it belongs to another store than the gateway has seen.
    */
   #observe({ revision, store }: Cursor): boolean {
-    if (revision > 0 && this.#seen.revision > 0 && store !== this.#seen.store) return false;
+    // While the new store is empty, a replica that still has the old one must not bring it back.
+    const isExcluded = this.#seen.revision > 0 || this.#lost.includes(store);
+    if (revision > 0 && store !== this.#seen.store && isExcluded) return false;
     if (revision > this.#seen.revision) this.#seen = { revision, store };
     return true;
   }
 
+  get #before(): Before {
+    return { revision: this.#seen.revision, losses: this.#lost.length };
+  }
+
   /**
-   * Takes the cursor of a linearizable result, whose request began when the gateway had seen `before`. Only such a result
-   * can show that the store was replaced, because a single replica may be out of date.
+   * Takes the cursor of a linearizable result. Only such a result can show that the store was replaced, because a single
+   * replica may be out of date. A store without an identity shows it only by a revision that has fallen.
    */
-  #confirm({ revision, store }: Cursor, before: Cursor): void {
+  #confirm({ revision, store }: Cursor, before: Before): void {
     this.#isConfirmed = true;
-    const isEmptied = revision === 0 && before.revision > 0 && before.store === this.#seen.store;
-    if (!isEmptied && this.#observe({ revision, store })) return;
-    this.#seen = { revision, store };
+    const seen = this.#seen;
+    const hasFallen = revision < before.revision && before.losses === this.#lost.length;
+    const isReplaced = hasFallen || (revision > 0 && seen.revision > 0 && store !== seen.store);
+    if (isReplaced || revision > seen.revision) this.#seen = { revision, store };
+    if (!isReplaced) return;
+    this.#lost.push(seen.store);
     this.emit("replaced");
   }
 
@@ -318,7 +336,7 @@ export class Gateway extends EventEmitter<{ replaced: [] }> {
 
   /** Returns null if no quorum has replied within `timeout` ms. */
   async #readLatest(home: ReplicaId, timeout: number): Promise<At<Latest> | null> {
-    const before = this.#seen;
+    const before = this.#before;
     const deadline = this.#env.now() + timeout;
     const answered = await this.#sessions.submit({ type: "get", key: serviceKey }, home, deadline, this.#range);
     if (answered === null) return null;
