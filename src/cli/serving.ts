@@ -20,13 +20,15 @@ export const serving = async (
   serve: (fail: (error: Error) => void) => Promise<unknown>,
   leave?: () => Promise<void>,
 ): Promise<void> => {
-  const stop = (): void => (leave === undefined ? process.exit(0) : void leave().finally(() => process.exit(0)));
+  const stop = (code = 0): void =>
+    leave === undefined ? process.exit(code) : void leave().finally(() => process.exit(code));
   const attended = startedByRun in process.env;
   if (attended && !process.connected) process.exit(0); // the parent has already ended
   for (const signal of ["SIGINT", "SIGTERM"] as const) process.on(signal, () => attended || stop());
-  if (attended) process.on("disconnect", stop);
+  if (attended) process.on("disconnect", () => stop());
   try {
     await serve((error) => {
+      if (error instanceof UsageError) return stop(reportError(error));
       writeSync(process.stderr.fd, `paxbench: stopped: ${error.message}\n`);
       process.exit(failedIo);
     });
@@ -42,10 +44,11 @@ const log = (line: string): void => void process.stderr.write(`discovery: ${line
 export const servingReplicas = async (
   config: ClusterConfig,
   node: number,
-  flags: DiscoveryFlags & { readonly lie?: boolean },
+  flags: DiscoveryFlags & { readonly cluster: string; readonly lie?: boolean },
 ): Promise<void> => {
   const { serveReplica } = await import("../hosts/runtime/processes/replica.ts");
-  const extras = { keys: config.keys && readNodeKeys(config.keys, node), lies: flags.lie };
+  const clusterFlags = `--cluster ${flags.cluster}${flags.discovery === undefined ? "" : ` --discovery ${flags.discovery}`}`;
+  const extras = { keys: config.keys && readNodeKeys(config.keys, node), lies: flags.lie, clusterFlags };
   const { discoveryOf, ownAddressOf } = await import("../bench/plan/discovery.ts");
   const settings = discoveryOf(flags, config);
   if (settings === null) return serving((fail) => serveReplica(config, node, fail, extras));

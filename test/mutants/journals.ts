@@ -1,4 +1,4 @@
-/** Mistakes with journals that are compacted while their replicas serve. */
+/** Mistakes with journals that are compacted while their replicas serve, or that are lost. */
 import type { Mutant } from "./mutant.ts";
 
 const caughtBy = ["ledger", "converged", "exactlyOnce", "durable", "agreement", "linearizable", "invariants"] as const;
@@ -52,5 +52,21 @@ export const journals: readonly Mutant[] = [
     ],
     caughtBy,
     bound: 60,
+  },
+  {
+    ...onFiles,
+    id: "J-4",
+    what: "a replica that has lost its journal rejoins",
+    edits: [
+      {
+        file: "src/hosts/runtime/processes/start-guard.ts",
+        find: "return start === 0 || this.#store!.starts.isOwn(start);",
+        replace: "return true;",
+      },
+    ],
+    schedule: {
+      file: "test/hosts/runtime/processes/start-guard.test.ts",
+      test: "an empty replica stops at each start, and none of its messages arrives",
+    },
   },
 ];

@@ -145,6 +145,24 @@ test("replicas find each other, elect at once when the leader's lease ends, and 
   expect((await service.ask("GET", "/v1/kv/key")).json.value).toBe("after the election");
 }, 180_000);
 
+test("a spare replaces a member that has lost its folder, although a supervisor keeps starting it", async () => {
+  const lab = await realEtcd();
+  lab.startEtcd();
+  const replicas = [0, 1, 2, 3].map((id) => lab.replica(id));
+  const service = await lab.gateway();
+  await write(service, "kept");
+  await untilLinked(lab, [0, 1, 2, 3]);
+  await onceLed(service, async () => expect((await service.cluster()).replicas[1].executed).toBeGreaterThan(0));
+  await replicas[1].stop("SIGKILL");
+  rmSync(join(lab.folder, "data", "replica-1"), { recursive: true });
+  do {
+    const again = lab.replica(1);
+    expect([(await once(again.child, "close"))[0], again.log]).toEqual([2, expect.stringContaining("lost its state")]);
+  } while ((await lab.keys())["replicas/0"].groups[0].changes === 0);
+  expect((await lab.keys())["replicas/0"].groups[0].members).toEqual([0, 2, 3]);
+  expect((await service.ask("GET", "/v1/kv/key")).json.value).toBe("kept");
+}, 180_000);
+
 test("a healthy cluster ignores an etcd that is down, wiped, or out of one replica's reach", wide, async () => {
   const lab = await realEtcd();
   const etcd = lab.startEtcd();

@@ -10,7 +10,7 @@ import { etcdOf, serviceOf } from "../../src/cluster/machines/service/machine.ts
 import { operationOf, replyIn, textOf } from "../../src/cluster/machines/user/calls.ts";
 import { folderWith } from "../support/saved.ts";
 import dice from "./0.4.0/stores/machine/dice.mjs";
-import { restore } from "./restore.ts";
+import { journalsIn, restore } from "./restore.ts";
 import { gunzipJournals, unpack, linesOf } from "./stores.ts";
 import { simulation } from "../support/kinds.ts";
 
@@ -23,6 +23,7 @@ const stores = {
   "formats/snapshot-1": { plain: ["journal 2"], compacted: ["snapshot 1"] },
   "formats/snapshot-2": { plain: ["journal 2"], compacted: ["snapshot 2"] },
   "formats/call-2": { plain: ["call 2", "digest prefixed"], compacted: ["snapshot 3"] },
+  "formats/journal-5": { plain: ["journal 5"], compacted: ["journal 5"] },
   "0.4.0/stores/abd": { plain: ["record stored"], compacted: ["record stored"] },
   "0.4.0/stores/atlas": withRecords("preAccepted committed executedByAll snapshot"),
   "0.4.0/stores/chain": withRecords("promised accepted configured joined appended executed snapshot"),
@@ -124,13 +125,21 @@ describe.each(["plain", "compacted"] as const)("%s", simulation, (form) => {
     },
   );
 
-  it.each(["formats/snapshot-1", "formats/snapshot-2", "0.4.0/stores/swiftpaxos-fast"])(
+  it.each(["formats/snapshot-1", "formats/snapshot-2", "formats/journal-5", "0.4.0/stores/swiftpaxos-fast"])(
     "%s: every replica has the acknowledged writes",
     async (name) => {
       for (const machines of machinesOf((await restored(name)).groups))
         expect(contentOf(machines)).toEqual(lastWrites(name));
     },
   );
+
+  it("journal-5: each replica remembers the first start of both others", async () => {
+    const all = (await journalsIn(unpacked("formats/journal-5"))).journals.map(({ starts }) => starts);
+    const firsts = all.map((starts) => starts.all[0].number);
+    expect(new Set([0, ...firsts]).size).toBe(4);
+    for (const [self, starts] of all.entries())
+      expect(firsts.map((first, peer) => (peer === self ? first : starts.latestOf(peer)))).toEqual(firsts);
+  });
 
   it("full-etcd: the put that was refused stays refused, and the deleted key is outside the quota", async () => {
     const name = "0.4.0/stores/full-etcd";

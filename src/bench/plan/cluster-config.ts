@@ -1,4 +1,5 @@
 /** Turns the content of a cluster file into a configuration. A run that describes its own cluster needs no parser for that. */
+import { createSecretKey } from "node:crypto";
 import { dirname, resolve } from "node:path";
 import { capabilitiesOf } from "../../sdk/core/capabilities.ts";
 import { UsageError } from "../../sdk/core/errors.ts";
@@ -9,6 +10,7 @@ import { loadProtocol, resolvePlugin, validateOptions } from "../../hosts/plugin
 import { programOf } from "../../hosts/runtime/node/settings.ts";
 import { fingerprintOf, type ClusterConfig } from "../../hosts/runtime/processes/config.ts";
 import { asJournaled, withFormerOptions } from "../../hosts/runtime/processes/stored-options.ts";
+import type { Secure } from "../../hosts/transport/tcp/endpoint.ts";
 import { version } from "../result/environment.ts";
 import { isLoopback } from "./address.ts";
 import type { Given } from "./cluster-file.ts";
@@ -37,7 +39,6 @@ export const configOf = async (given: Given, file: string, discovers = false): P
   const listed = [...replicas, ...loads].filter(({ port }) => port !== 0);
   if (!discovers && listed.length < replicas.length + loads.length)
     throw new UsageError(`${file}: replicas: their addresses are missing; list them, or use --discovery`);
-  if (!discovers && loads.length === 0) throw new UsageError(`${file}: loads: missing; allowed: a list of addresses`);
   const exposed = listed.find(({ host }) => !isLoopback(host));
   if (exposed !== undefined && tls === undefined && !insecure) {
     throw new UsageError(
@@ -88,10 +89,8 @@ export const configOf = async (given: Given, file: string, discovers = false): P
     data: resolve(dirname(file), data),
     ...(insecure && { insecure }),
     ...(given.keys !== undefined && { keys: keysOf(file, name, given.keys, nodes) }),
-    secure:
-      tls === undefined
-        ? null
-        : { ca: pem(file, "ca", tls.ca), cert: pem(file, "cert", tls.cert), key: pem(file, "key", tls.key) },
+    secure: tls === undefined ? null : new Certificates(tls, file),
+    ...(given.secret !== undefined && { secret: createSecretKey(textOf(file, "secret", given.secret), "utf8") }),
   };
   const shared = withFormerOptions(config);
   return asJournaled({ ...config, fingerprint: fingerprintOf(version, protocol.name, shared.protocolOptions, shared) });
@@ -214,11 +213,28 @@ const keysOf = (file: string, cluster: string, folder: string, nodes: ClusterSha
   }
 };
 
-const pem = (file: string, name: string, path: string): string => {
+class Certificates implements Secure {
+  readonly ca: string;
+  readonly cert: string;
+  readonly key: string;
+
+  constructor({ ca, cert, key }: NonNullable<Given["tls"]>, file: string) {
+    this.ca = textOf(file, "tls.ca", ca);
+    this.cert = textOf(file, "tls.cert", cert);
+    this.key = textOf(file, "tls.key", key);
+  }
+
+  /** Result folders store the plan of a run, and must not have the private key. */
+  toJSON(): object {
+    return {};
+  }
+}
+
+const textOf = (file: string, name: string, path: string): string => {
   const resolved = resolve(dirname(file), path);
   try {
     return readText(resolved);
   } catch (error) {
-    throw new UsageError(`${file}: tls.${name}: ${(error as Error).message}`);
+    throw new UsageError(`${file}: ${name}: ${(error as Error).message}`);
   }
 };

@@ -1,6 +1,7 @@
 /**
  * Updates stored plans, which may come from an earlier version of paxbench or of a plug-in, so that a sweep can resume.
  */
+import { UsageError } from "../../sdk/core/errors.ts";
 import { formerValuesOf, parseOptions } from "../../sdk/core/option.ts";
 import { parseBoolean, parseNumber, spelled } from "../../sdk/core/spelling.ts";
 import {
@@ -35,6 +36,11 @@ export const upgraded = async (plan: Plan): Promise<Plan> => {
           ...plan.cluster,
           config: await (await import("./discovery.ts")).measuredCluster(plan.cluster.file, plan.cluster.discovery),
         };
+  // A cluster file without `durability` meant `none` until 1.4.0.
+  if (cluster !== null && cluster.config.durability !== plan.durability)
+    throw new UsageError(
+      `${cluster.file}: the sweep began with another durability than ${cluster.config.durability}; to resume it, start the cluster with durability: ${plan.durability} in that file`,
+    );
   const harness = { ...parseOptions("run", harnessOptions, new Map()), ...plan.harness };
   return withPreload({
     ...laterFields,

@@ -118,11 +118,6 @@ export default class Serve extends Command {
     };
     if (plan.listening.origins.includes("*") && plan.listening.tokens === null)
       hooks.log("--allow-origin * without --tokens: any web site that you visit can read, write and inject faults");
-    if (plan.listening.tokens !== null && plan.etcd !== null && (plan.etcd.secure?.clientCa ?? null) === null)
-      hooks.log(
-        "--tokens does not protect --etcd-listen: any program on this machine can read and write etcd's keys without a token; " +
-          `--etcd-client-ca${plan.etcd.secure === null ? ", with --tls-cert and --tls-key," : ""} closes that port to clients without a certificate`,
-      );
     if (config.toleratedTraitors !== undefined) {
       const { traitorsText } = await import("../../bench/result/traitors.ts");
       const tolerated = Math.min(

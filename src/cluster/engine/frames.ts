@@ -7,9 +7,10 @@ import { command as commandCodec } from "../../sdk/core/codec.ts";
 import type { Command } from "../../sdk/core/command.ts";
 import type { Protocol, Tagged } from "../../sdk/core/protocol.ts";
 
-/** The union codec does not use these two tags. */
+/** The union codec does not use these three tags. The last is for the notes of a live node about its starts. */
 export const forwardTag = 255;
 export const rejectTag = 254;
+export const startTag = 253;
 
 /**
  * `forward` asks the receiver to propose the command. `reject` returns it to its origin, and it will never be proposed.

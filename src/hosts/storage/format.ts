@@ -23,14 +23,22 @@
  */
 import { crc32 } from "node:zlib";
 import { DamageError, expectOwner, headerLength, seedOf, type Owner } from "./header.ts";
+import { KnownStarts, startBytes, type Start } from "./starts.ts";
+
+/** A journal has all values in plain text, so only its owner may read it. */
+export const journalMode = 0o600;
 
 const headerBytes = 16;
 const alignment = 16;
 const sectorBytes = 512;
 
 const sparseFlag = 2 ** 31;
-/** This flag marks the start of an incarnation. The payload is its number, from 0, in four bytes. */
+/**
+ * This flag marks a record of the journal itself. Its payload is the number of the incarnation, from 0, in four bytes.
+ * Since version 5, any number of starts follow (starts.ts), each as its replica in two bytes and its number in six.
+ */
 const openedFlag = 2 ** 30;
+const entryBytes = 2 + startBytes;
 const longest = 2 ** 30 - 1;
 
 /** A batch's buffer begins with `minBytes`, and is released if a snapshot has made it longer than `longestKept`. */
@@ -65,9 +73,11 @@ export class RecordBatch {
     this.#add(payload, length, 0);
   }
 
-  addOpened(incarnation: number): void {
-    const payload = Buffer.alloc(4);
-    payload.writeUInt32LE(incarnation);
+  addOpened(incarnation: number, starts: readonly Start[]): void {
+    const payload = Buffer.alloc(4 + starts.length * entryBytes);
+    let at = payload.writeUInt32LE(incarnation);
+    for (const { replica, number } of starts)
+      at = payload.writeUIntLE(number, payload.writeUInt16LE(replica, at), startBytes);
     this.#add(payload, payload.length, openedFlag);
   }
 
@@ -83,7 +93,7 @@ export class RecordBatch {
         if (record.cutOff === true) break;
         throw new DamageError(record.wrong);
       }
-      this.add(record.payload);
+      this.#add(record.payload, record.payload.length, record.opened ? openedFlag : 0);
       at += headerBytes + padded(record.payload.length);
     }
     return at;
@@ -144,6 +154,7 @@ export interface Contents {
   readonly records: readonly Uint8Array[];
   /** The number of incarnations that have opened the journal. */
   readonly incarnations: number;
+  readonly starts: KnownStarts;
   /** The offset of the last batch, which may never have become durable. */
   readonly lastBatch: number;
   /** The offset for the next batch. Any bytes from there on are torn. */
@@ -155,6 +166,7 @@ export const readContents = (file: Buffer, owner: Owner): Contents => {
   expectOwner(file, owner);
   const seed = seedOf(file);
   const records: Uint8Array[] = [];
+  const starts = new KnownStarts(owner.replica);
   let incarnations = 0;
   let at = headerLength(file);
   let batchStart = at;
@@ -167,11 +179,15 @@ export const readContents = (file: Buffer, owner: Owner): Contents => {
     if (record.batchStart !== batchStart && record.batchStart !== at)
       throw new DamageError(`damaged at byte ${at}: a record of another group`);
     batchStart = record.batchStart;
-    if (record.opened) incarnations = record.payload.readUInt32LE() + 1;
-    else records.push(record.payload);
-    at += headerBytes + padded(record.payload.length);
+    const { payload } = record;
+    if (record.opened) {
+      incarnations = payload.readUInt32LE() + 1;
+      for (let entry = 4; entry < payload.length; entry += entryBytes)
+        starts.add({ replica: payload.readUInt16LE(entry), number: payload.readUIntLE(entry + 2, startBytes) });
+    } else records.push(payload);
+    at += headerBytes + padded(payload.length);
   }
-  return { records, incarnations, lastBatch: batchStart, end: at };
+  return { records, incarnations, starts, lastBatch: batchStart, end: at };
 };
 
 interface Header {

@@ -1,6 +1,7 @@
 /**
  * The header of a journal, which says whose it is. Numbers are little-endian.
  *
+ *   version 5   as version 4, and it has the numbers of starts (starts.ts), which an earlier version would drop
  *   version 4   as version 2 or 3, and its records may have merged commands or depend on an option. An earlier journal
  *               is raised to it in place, and keeps its layout and its checksum, which seeds those of the records
  *   version 3   as version 2, for clusters with partitions. The JSON also names the node, and each record begins
@@ -15,7 +16,7 @@ import { differenceOf, withFormer, type FormerOptions, type Identity } from "./i
 
 const magic = Buffer.from("pxjournl");
 /** Raise this whenever the header or the records change their layout (format.ts) or gain a meaning. */
-const version = 4;
+const version = 5;
 /** From this version on, a journal may have been created with an earlier one. */
 const firstRaised = 4;
 /** Writing these bytes at the start of a journal raises it to this version. */

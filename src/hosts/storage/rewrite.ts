@@ -5,8 +5,9 @@
 import { close, fdatasync, ftruncateSync, open, read, readSync, rmSync, write, writeSync } from "node:fs";
 import { setImmediate as turn } from "node:timers/promises";
 import { promisify } from "node:util";
-import { RecordBatch } from "./format.ts";
+import { journalMode, RecordBatch } from "./format.ts";
 import { newHeader, seedOf, type Owner } from "./header.ts";
+import type { Start } from "./starts.ts";
 
 /** Reads and writes have this size, so that the replica can serve between them. */
 const partBytes = 2 ** 18;
@@ -51,11 +52,11 @@ export class JournalRewrite {
   }
 
   /** Resolves when `isComplete` is true. If the file cannot be written, it is removed and the promise rejects. */
-  async write(records: Iterable<Uint8Array>, incarnation: number): Promise<void> {
+  async write(records: Iterable<Uint8Array>, incarnation: number, starts: readonly Start[]): Promise<void> {
     try {
-      this.#descriptor = await promisify(open)(this.#file, "w+");
+      this.#descriptor = await promisify(open)(this.#file, "w+", journalMode);
       await this.#write(this.#header, 0);
-      this.batch.addOpened(incarnation);
+      this.batch.addOpened(incarnation, starts);
       for (const record of records) {
         if (record.length >= partBytes) await turn(); // Encoding it took long, and so will its checksum.
         this.batch.add(record);

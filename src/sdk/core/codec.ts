@@ -202,7 +202,7 @@ export const struct = <const F extends Fields>(fields: F): Codec<StructOf<F>> =>
  */
 export const union = <const T extends Readonly<Record<string, Fields>>>(rows: T): Codec<UnionOf<T>> => {
   const types = Object.keys(rows);
-  invariant(types.length <= 254, "a union has at most 254 rows");
+  invariant(types.length <= 253, "a union has at most 253 rows");
   const codecs = types.map((type) => fieldsOf(rows[type]!, type));
   const writes = types.map(
     (type, tag) => `case ${JSON.stringify(type)}: writer.byte(${tag}); return row${tag}.write(writer, value);`,

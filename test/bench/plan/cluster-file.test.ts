@@ -34,6 +34,17 @@ const fixture = (name: string): string =>
 const tls = `tls: { ca: ${fixture("ours-ca.pem")}, cert: ${fixture("ours.pem")}, key: ${fixture("ours.key")} }`;
 
 describe("a cluster file", () => {
+  it("with only its required keys has journals that are synced, and no loads", async () => {
+    expect(await read(changed({ loads: "" }))).toMatchObject({ durability: "fsync", loads: [] });
+  });
+
+  it("gives neither its private key nor its secret to the JSON of a stored plan", async () => {
+    writeFileSync(join(folder, "secret"), "open sesame");
+    const config = await read(changed({}, tls, "secret: secret"));
+    expect([config.secure.key, String(config.secret.export())]).toEqual([expect.stringMatching(/KEY/), "open sesame"]);
+    expect(JSON.parse(JSON.stringify(config))).toEqual(expect.objectContaining({ secure: {}, secret: {} }));
+  });
+
   it("may name its leader by the site of a member", async () => {
     const sites = "sites: [Paris, Ohio, Tokyo]";
     expect((await read(changed({}, sites, "leader: ohio"))).initialLeader).toBe(1);
@@ -120,8 +131,7 @@ describe("mistakes", () => {
     ["no replicas", changed({ replicas: "" }), /: replicas: missing; give one list/],
     ["an empty list of replicas", changed({ replicas: "replicas: []" }), /:3:11: replicas: /],
     ["a number of replicas without discovery", changed({ replicas: "replicas: 3" }), /or use --discovery$/],
-    ["no loads without discovery", changed({ loads: "" }), /loads: missing/],
-    ["an empty list of loads", changed({ loads: "loads: []" }), /:4:8: loads: /],
+    ["a secret that is not there", changed({}, "secret: gone"), /: secret: .*gone/],
     [
       "a field that there is not",
       changed({}, "batchs: 3"),

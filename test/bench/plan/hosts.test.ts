@@ -1,3 +1,5 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect, test } from "vitest";
 import { runDefaults } from "../../../src/bench/plan/flags.ts";
 import { hostKindOf } from "../../../src/bench/plan/hosts.ts";
@@ -40,4 +42,13 @@ test("a stored plan without the later fields resumes with the settings of a new 
   );
   const resumed = await upgraded(JSON.parse(stored));
   expect(loadSettingsOf(resumed, runsOf(resumed)[0]!)).toEqual(loadSettingsOf(plan, runsOf(plan)[0]!));
+});
+
+test("a sweep on a cluster resumes only with the durability that it began with", async () => {
+  const text = "name: lab\nprotocol: raft\nreplicas: [127.0.0.1:1]\nloads: [127.0.0.1:2]\n";
+  const folder = folderWith({ "cluster.yaml": `${text}durability: none` });
+  const plan = await planOf({ ...runDefaults, set: [], protocol: [], cluster: "cluster.yaml" }, folder);
+  expect((await upgraded(plan)).durability).toBe("none");
+  writeFileSync(join(folder, "cluster.yaml"), text);
+  await expect(upgraded(plan)).rejects.toThrow("durability: none");
 });

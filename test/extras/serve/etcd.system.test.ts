@@ -156,8 +156,9 @@ test("a client that does not read holds up no other, and later gets every event"
 
 test.each([
   ["--etcd-listen 0.0.0.0:2379", "--etcd-client-ca"],
+  ["--etcd-listen 2379 --tokens tokens", "--etcd-client-ca"],
   ["--etcd-listen 2379 --partitions 2", "--etcd-listen"],
   ["--etcd-quota 1", "--etcd-quota"],
 ])("serve %s is refused", async (flags, subject) => {
-  expectRefusal(await runCommand(`serve -p raft ${flags}`.split(" "), folderWith()), subject);
+  expectRefusal(await runCommand(`serve -p raft ${flags}`.split(" "), folderWith({ tokens: "t".repeat(16) })), subject);
 });

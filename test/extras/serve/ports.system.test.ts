@@ -14,8 +14,6 @@ import { freePorts } from "../../../src/hosts/runtime/processes/ports.ts";
 import { Service } from "../../support/service.ts";
 import { EtcdClient, etcdMethod } from "./etcd-client.ts";
 
-const token = "0123456789abcdef";
-const authorized = { Authorization: `Bearer ${token}` };
 const [key, value] = [Buffer.from("k"), Buffer.alloc(1_500_000)];
 let folder, service, port, client, silent;
 
@@ -25,10 +23,9 @@ for (const method of methods) if (["LeaseLeases", "Watch"].includes(method.name)
 
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), "paxbench-ports-"));
-  writeFileSync(join(folder, "tokens"), token);
   writeFileSync(join(folder, "defects.mjs"), defects);
   [port] = await freePorts(1);
-  const flags = `-p raft --replicas 1 --spares 0 --durability none --timeout 100s --tokens tokens --etcd-listen ${port}`;
+  const flags = `-p raft --replicas 1 --spares 0 --durability none --timeout 100s --etcd-listen ${port}`;
   service = await Service.start(flags.split(" "), folder, [
     "--max-old-space-size=256",
     "--import",
@@ -77,10 +74,6 @@ const page = async (path) => {
   return [response.status, await response.json()];
 };
 
-test("--tokens warns that etcd's port is open", async () => {
-  await eventually(() => expect(service.log).toMatch(/--tokens does not protect --etcd-listen.*--etcd-client-ca/));
-});
-
 test("etcd's port says what it is, and what it lacks", async () => {
   await eventually(async () => expect(await page("/health")).toMatchObject([200, { health: "true" }]));
   expect(await page("/version")).toEqual([200, { etcdserver: "3.5.13", etcdcluster: "3.5.0" }]);
@@ -115,7 +108,7 @@ test("a call may have long headers", async () => {
 });
 
 test("a burst of pings gets few pongs, and the latest one", async () => {
-  const socket = new WebSocket(`${service.url.replace("http", "ws")}/v1/watch?token=${token}`);
+  const socket = new WebSocket(`${service.url.replace("http", "ws")}/v1/watch`);
   onTestFinished(() => socket.terminate());
   const [[{ socket: connection }]] = await Promise.all([once(socket, "upgrade"), once(socket, "open")]);
   const pongs = [];
@@ -151,7 +144,7 @@ test("a connection with many unread responses is refused, and another is served"
 });
 
 test("WebSockets with unfinished messages are closed, and their room returns", async () => {
-  const url = `${service.url.replace("http", "ws")}/v1/topics/t?token=${token}`;
+  const url = `${service.url.replace("http", "ws")}/v1/topics/t`;
   const part = value.subarray(0, 500_000);
   const sockets = Array.from({ length: 150 }, () => new WebSocket(url).on("error", () => {}));
   const codes = [];
@@ -159,7 +152,7 @@ test("WebSockets with unfinished messages are closed, and their room returns", a
   for (const socket of sockets) socket.on("close", (code) => codes.push(code)).send(part, { fin: false });
   await eventually(() => expect([1013, 1008]).toContain(codes[0]));
   for (const socket of sockets) socket.terminate();
-  await eventually(async () => expect((await service.ask("PUT", "/v1/kv/k", part, authorized)).status).toBe(200));
+  await eventually(async () => expect((await service.ask("PUT", "/v1/kv/k", part)).status).toBe(200));
 });
 
 test("a connection that sends nothing is closed, and the service has met no defect", async () => {

@@ -34,7 +34,7 @@ const journal = (...groups: readonly (readonly Uint8Array[])[]): Made => {
     parts.push(Buffer.from(batch.bytes));
     batch.next();
   };
-  batch.addOpened(0);
+  batch.addOpened(0, []);
   next();
   for (const payloads of groups) {
     for (const payload of payloads) {
@@ -86,10 +86,10 @@ const journals: readonly (readonly [string, Made])[] = [
 test("what was written is read, in order, with the number of incarnations", () => {
   const header = newHeader(owner);
   const batch = new RecordBatch(seedOf(header), header.length);
-  batch.addOpened(0);
+  batch.addOpened(0, []);
   batch.add(text(5, "a"));
   batch.add(text(99, "b"), 7);
-  batch.addOpened(1);
+  batch.addOpened(1, []);
   const file = Buffer.concat([header, batch.bytes]);
   const { records, incarnations, lastBatch, end } = readContents(file, owner);
   expect(records.map((record) => Buffer.from(record).toString())).toEqual(["aaaaa", "bbbbbbb"]);
@@ -166,7 +166,7 @@ describe("what is no journal of this replica is refused", () => {
     ["nothing", Buffer.alloc(0), {}, /^no journal of paxbench, or damaged at byte 0$/],
     ["half a header", file.subarray(0, 30), {}, /^no journal of paxbench/],
     ["something else", text(100), {}, /^no journal of paxbench/],
-    ["a later version's", withByte(file, 8, 5), {}, /^a journal of version 5; allowed: versions 1 to 4$/],
+    ["a later version's", withByte(file, 8, 6), {}, /^a journal of version 6; allowed: versions 1 to 5$/],
     ["a changed header's", withByte(file, 40, 0), {}, /^damaged at byte 0: the checksum of its header is wrong$/],
     [
       "another cluster's",

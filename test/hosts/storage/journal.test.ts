@@ -1,12 +1,14 @@
 import { EventEmitter, once } from "node:events";
 import {
   appendFileSync,
+  chmodSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
   rmdirSync,
   rmSync,
+  statSync,
   truncateSync,
   writeFileSync,
 } from "node:fs";
@@ -192,6 +194,72 @@ describe("a journal that a crash left", () => {
   });
 });
 
+/** Each of these replaces the file. The rewrite runs while another start is remembered. */
+const replacements = {
+  compaction: async (opened: Opened) => {
+    compact(opened.journal, "a");
+    await remember(opened, 2, 22);
+  },
+  rewrite: async (opened: Opened) => {
+    const rewritten = new Promise((resolve) => opened.journal.rewrite([Buffer.from("a")], resolve));
+    await remember(opened, 2, 22);
+    expect(await rewritten).toBe(true);
+  },
+};
+
+const remember = ({ journal }: Opened, replica: number, number: number) =>
+  new Promise<void>((resolve) => {
+    journal.remember({ replica, number }, resolve);
+    journal.flush();
+  });
+
+describe.each(Object.entries(replacements))("after a %s", (_, replace) => {
+  const openLong = async () => {
+    const first = await new Opened().keep("x".repeat(2 ** 20));
+    await remember(first, 0, 10);
+    await remember(first, 0, 2 ** 48 - 1);
+    first.journal.close();
+    return first;
+  };
+
+  test("it has all its own starts, and the latest of each peer", async () => {
+    const [first, second] = [await openLong(), new Opened()];
+    await replace(second);
+    second.journal.close();
+    const third = new Opened();
+    third.journal.close();
+    const own = [first, second, third].map(({ journal }) => ({ replica: 1, number: journal.starts.latestOf(1) }));
+    expect(new Set(own.map(({ number }) => number)).size).toBe(3);
+    expect(third.journal.starts.all).toEqual([...own, { replica: 0, number: 2 ** 48 - 1 }, { replica: 2, number: 22 }]);
+    expect(third).toMatchObject({ records: ["a"], incarnation: 2 });
+  });
+
+  test("only its owner can read it, although all could read it before", async () => {
+    const modes = () => [folder, file].map((path) => statSync(path).mode & 0o777);
+    await openLong();
+    expect(modes()).toEqual([0o700, 0o600]);
+    chmodSync(folder, 0o755);
+    chmodSync(file, 0o644);
+    const opened = new Opened();
+    expect(modes()).toEqual([0o700, 0o600]);
+    await replace(opened);
+    opened.journal.close();
+    expect(modes()).toEqual([0o700, 0o600]);
+  });
+});
+
+test("a peer's start counts as remembered only after a sync that began later", async () => {
+  const opened = new Opened();
+  const kept = opened.keep("a");
+  const syncsBefore: number[] = [];
+  opened.journal.remember({ replica: 0, number: 7 }, () => syncsBefore.push(opened.durable.length));
+  await kept;
+  expect(syncsBefore).toEqual([]);
+  await opened.keep();
+  opened.journal.close();
+  expect(syncsBefore).toEqual([2]);
+});
+
 describe("is compacted", () => {
   const megabyte = "x".repeat(2 ** 20);
 
@@ -200,7 +268,7 @@ describe("is compacted", () => {
     const second = new Opened();
     compact(second.journal, "ab", "c");
     expect(readdirSync(folder)).toEqual(["journal"]);
-    expect(readFileSync(file).length).toBe(newHeader(ownerOf(1)).length + 32 + 32 + 32);
+    expect(readFileSync(file).length).toBe(newHeader(ownerOf(1)).length + 32 + 32 + 48);
     expect((await second.keep("d")).durable).toEqual([1]);
     second.journal.close();
     expect(look()).toEqual({ records: ["ab", "c", "d"], incarnation: 2 });

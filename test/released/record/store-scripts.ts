@@ -185,6 +185,11 @@ export const scripts = {
     },
   },
   writes: { cluster: single, ...writes },
+  "journal-5": {
+    ...writes,
+    cluster: { ...common, replicas: nodes(3) },
+    nodes: ["replica-0", "replica-1", "replica-2"],
+  },
   abd: { cluster: { ...single, protocol: "abd", options: {} }, ...writes },
   // Only the clients of a run send to all replicas, as the fast path needs.
   "swiftpaxos-fast": {

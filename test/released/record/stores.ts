@@ -68,7 +68,7 @@ const recordRun = async (folder: string, { nodes, run }) => {
 const compact = async (folder: string): Promise<void> => {
   for (const { file, bytes, incarnations } of (await journalsIn(folder)).journals) {
     const padding = new RecordBatch(seedOf(bytes), bytes.length);
-    while (padding.length < 2 ** 22) padding.addOpened(incarnations - 1);
+    while (padding.length < 2 ** 22) padding.addOpened(incarnations - 1, []);
     appendFileSync(file, padding.bytes);
     const kill = start(folder, file.slice(folder.length));
     await until(() => statSync(file).size < padding.length);

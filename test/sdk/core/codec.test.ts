@@ -100,9 +100,9 @@ describe("a table of messages", () => {
 describe("a declaration that could not be read back is refused", () => {
   test("a struct without a field", () => expect(() => struct({})).toThrow(/at least one field/));
   test("a field whose name is no identifier", () => expect(() => struct({ "a b": uint })).toThrow(/not "a b"/));
-  test("more rows than tags: the two last are the engine's own", () => {
-    const rows = Object.fromEntries(Array.from({ length: 255 }, (_, row) => [`row${row}`, {}]));
-    expect(() => union(rows)).toThrow(/at most 254/);
+  test("more rows than tags: the last three are the host's own", () => {
+    const rows = Object.fromEntries(Array.from({ length: 254 }, (_, row) => [`row${row}`, {}]));
+    expect(() => union(rows)).toThrow(/at most 253/);
   });
 });
 

@@ -45,7 +45,7 @@ export class Links extends EventEmitter<LinkEvents> implements EndpointListener 
 
   constructor(config: ClusterConfig, env = liveEnv) {
     super();
-    const { fingerprint, replicas, secure } = config;
+    const { fingerprint, replicas, secure, secret } = config;
     this.config = config;
     this.env = env;
     this.layout = new Layout(shapeOf(config));
@@ -53,7 +53,14 @@ export class Links extends EventEmitter<LinkEvents> implements EndpointListener 
     this.#lastHeard = replicas.map(() => -Infinity);
     this.#linkedAt = replicas.map(() => 0);
     this.#endpoint = env.connect(
-      { self: gatewayNode(config), addresses: addressesOf(config), replicas: replicas.length, fingerprint, secure },
+      {
+        self: gatewayNode(config),
+        addresses: addressesOf(config),
+        replicas: replicas.length,
+        fingerprint,
+        secure,
+        secret,
+      },
       this,
     );
     this.#endpoint.dial(this.replicas);

@@ -29,7 +29,7 @@ export interface EtcdFlags {
 const [defaultQuota, maxQuota] = [256, 1024];
 
 /** Returns null without `--etcd-listen`. The certificate is that of the REST API. May throw a `UsageError`. */
-export const etcdListeningOf = (flags: EtcdFlags, { secure }: Listening): EtcdListening | null => {
+export const etcdListeningOf = (flags: EtcdFlags, { secure, tokens }: Listening): EtcdListening | null => {
   const { "etcd-listen": listen, "etcd-client-ca": caFile, "etcd-quota": quota, "etcd-advertise": advertise } = flags;
   if (listen === undefined) {
     const given = (["etcd-client-ca", "etcd-quota", "etcd-advertise"] as const).find(
@@ -44,6 +44,10 @@ export const etcdListeningOf = (flags: EtcdFlags, { secure }: Listening): EtcdLi
   if (!isLoopback(address.host) && caFile === undefined)
     throw new UsageError(
       `--etcd-listen ${listen}: other machines could reach that; allowed with --tls-cert, --tls-key and --etcd-client-ca, or on 127.0.0.1`,
+    );
+  if (tokens !== null && caFile === undefined)
+    throw new UsageError(
+      "--etcd-listen with --tokens: etcd's API checks no tokens, so any program could use it; allowed with --tls-cert, --tls-key and --etcd-client-ca",
     );
   return {
     ...address,

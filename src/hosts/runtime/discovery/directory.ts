@@ -116,7 +116,7 @@ export class Directory {
   /** Resolves to whether the node answers at that address. */
   answers(node: NodeId, address: Address | undefined, fingerprint = this.config.fingerprint): Promise<boolean> {
     if (address === undefined || !this.#settings.allows(address.host)) return Promise.resolve(false);
-    return probe(node, address, { fingerprint, secure: this.config.secure }, this.#settings.ttl / 2);
+    return probe(node, address, { ...this.config, fingerprint }, this.#settings.ttl / 2);
   }
 
   /**

@@ -18,6 +18,8 @@ const registration = z.object({
   linked: z.array(whole),
   /** It has considered these nodes down for the whole grace period. */
   dead: z.array(whole),
+  /** It has refused these nodes, because they had lost their state. */
+  refused: z.array(whole).default([]),
 });
 export type Registration = z.infer<typeof registration>;
 
@@ -55,6 +57,12 @@ export class Entries {
   registration(node: NodeId): Registration | undefined {
     const key = `replicas/${node}`;
     return this.byKey.get(key)?.lease === 0 ? undefined : this.#parsed(key, registration);
+  }
+
+  /** Returns whether a peer has refused the node, and the node has not started since. */
+  isRefused(node: NodeId): boolean {
+    if (Object.keys(this.registration(node)?.groups ?? {}).length > 0) return false;
+    return this.registered.some((peer) => this.registration(peer)!.refused.includes(node));
   }
 
   /** The nodes that are registered, which may include some that this cluster does not have. */

@@ -2,7 +2,7 @@
  * The configuration of a cluster of processes, and what follows from it: node numbers, journal folders and the
  * fingerprint.
  */
-import { createHash } from "node:crypto";
+import { createHash, type KeyObject } from "node:crypto";
 import { join } from "node:path";
 import type { ReplicaId } from "../../../sdk/core/ids.ts";
 import { Layout, nodeCountOf, type ClusterShape, type Partitioning } from "../../../cluster/group/layout.ts";
@@ -51,6 +51,8 @@ export interface ClusterConfig {
   /** Replicas may differ in this, so it is not part of the fingerprint. */
   readonly split?: Exclude<Split, "alternate">;
   readonly secure: Secure | null;
+  /** Only those who have this can connect to a node. */
+  readonly secret?: KeyObject;
   /** This is true if the file allows other machines without TLS. */
   readonly insecure?: boolean;
   /** Every cluster of a Byzantine protocol has these. */

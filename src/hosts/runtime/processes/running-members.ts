@@ -50,12 +50,19 @@ export class RunningMembers implements EndpointListener {
   #operator: LiveOperator | null = null;
 
   constructor(config: ClusterConfig, group: GroupId = 0) {
-    const { fingerprint, replicas, secure } = config;
+    const { fingerprint, replicas, secure, secret } = config;
     this.#config = config;
     this.#group = group;
     this.#nodes = groupIn(config, group).nodes;
     this.#endpoint = new Endpoint(
-      { self: operatorNode(config), addresses: addressesOf(config), replicas: replicas.length, fingerprint, secure },
+      {
+        self: operatorNode(config),
+        addresses: addressesOf(config),
+        replicas: replicas.length,
+        fingerprint,
+        secure,
+        secret,
+      },
       this,
     );
     this.#endpoint.dial(this.#nodes);

@@ -2,11 +2,13 @@
  * Sends and receives frames over one socket. The frames of a turn leave in one write, and what the socket does not take
  * waits.
  */
+import type { KeyObject } from "node:crypto";
 import type { Socket } from "node:net";
 import { DecodeError, type Writer } from "../../../sdk/core/bytes.ts";
 import { FrameQueue, FrameSplitter, type ByteSink, type FrameHandler } from "../frames.ts";
 import { helloLimit } from "./hello.ts";
 import { PlainSocket } from "./plain-socket.ts";
+import { SecretExchange } from "./secret.ts";
 
 /**
  * The longest frame after the handshake, in bytes. A replica that catches up may need hundreds of long commands in one.
@@ -31,10 +33,12 @@ export class Connection implements ByteSink {
   readonly #plain: PlainSocket | null;
   readonly #splitter = new FrameSplitter(helloLimit);
   #listener: ConnectionListener;
+  /** This is set until the other end has proved that it has the secret. The queued frames wait for that. */
+  #exchange: SecretExchange | null = null;
   #closed = false;
   #isPaused = false;
 
-  constructor(socket: Socket, listener: ConnectionListener) {
+  constructor(socket: Socket, listener: ConnectionListener, secret?: KeyObject) {
     this.#socket = socket;
     this.#plain = socket instanceof PlainSocket ? socket : null;
     this.#listener = listener;
@@ -47,6 +51,7 @@ export class Connection implements ByteSink {
     socket.on("error", (error: NodeJS.ErrnoException) => this.close(error.code ?? error.message));
     socket.on("end", () => this.close(this.#splitter.incomplete ? "cut off within a frame" : null));
     socket.on("close", () => this.close(null));
+    if (secret !== undefined) this.#exchange = new SecretExchange(secret, socket, (write) => this.#sendAhead(write));
   }
 
   get remote(): string {
@@ -69,6 +74,7 @@ export class Connection implements ByteSink {
 
   flush(): void {
     if (this.#closed) return this.frames.clear();
+    if (this.#exchange !== null) return;
     if (this.#plain?.isDirect !== true && this.#socket.writableNeedDrain) return;
     if (!this.frames.empty) this.frames.drain(this);
     if (!this.#isPaused) return;
@@ -113,8 +119,19 @@ export class Connection implements ByteSink {
 
   /** The listener may change with any frame. */
   readonly #handle: FrameHandler = (bytes, start, end) => {
-    if (!this.#closed) this.#listener.received(bytes, start, end);
+    if (this.#closed) return;
+    if (this.#exchange === null) return this.#listener.received(bytes, start, end);
+    if (!this.#exchange.take(bytes.subarray(start, end))) return;
+    this.#exchange = null;
+    this.flush();
   };
+
+  #sendAhead(write: (writer: Writer) => void): void {
+    const frames = new FrameQueue();
+    write(frames.begin());
+    frames.end();
+    frames.drain(this);
+  }
 
   #take(chunk: Uint8Array): void {
     try {

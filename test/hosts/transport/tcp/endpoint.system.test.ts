@@ -1,6 +1,7 @@
+import { createSecretKey } from "node:crypto";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
-import { connect, type Socket } from "node:net";
+import { connect, createServer, type Socket } from "node:net";
 import { afterEach, describe, expect, test } from "vitest";
 import { DecodeError, Writer } from "../../../../src/sdk/core/bytes.ts";
 import type { Crypto } from "../../../../src/sdk/core/crypto.ts";
@@ -18,10 +19,24 @@ class Node {
   readonly endpoint: Endpoint;
   readonly address: Address;
 
-  constructor(self: number, addresses: readonly Address[], secure: Secure | null = null, crypto?: Crypto) {
+  constructor(
+    self: number,
+    addresses: readonly Address[],
+    secure: Secure | null = null,
+    crypto?: Crypto,
+    secret?: string,
+  ) {
     this.address = addresses[self]!;
     this.endpoint = new Endpoint(
-      { self, addresses, replicas: addresses.length, fingerprint, secure, crypto },
+      {
+        self,
+        addresses,
+        replicas: addresses.length,
+        fingerprint,
+        secure,
+        crypto,
+        secret: secret && createSecretKey(secret, "utf8"),
+      },
       {
         linked: (node, up) => void this.lines.push(`${up ? "up" : "down"} ${node}`),
         received: (node, bytes, start, end) => {
@@ -78,6 +93,54 @@ test("a probe finds only the right node of the right cluster, and leaves its lin
   expect(low.lines).toEqual(["up 1"]);
   const other = new Uint8Array(fingerprintBytes);
   expect(await Promise.all([finds(1, low), finds(0, low, other), finds(1, high)])).toEqual([false, false, false]);
+});
+
+describe("with a secret", () => {
+  const dialing = async (ofListener: string | undefined, ofDialer: string | undefined) => {
+    const addresses = (await freePorts(2)).map((port) => ({ host: "127.0.0.1", port }));
+    const [low, high] = [ofListener, ofDialer].map(
+      (secret, self) => new Node(self, addresses, null, undefined, secret),
+    );
+    open.push(low.endpoint, high.endpoint);
+    await low.endpoint.listen();
+    high.endpoint.dial([0]);
+    return [low, high];
+  };
+
+  test("those who have it connect", async () => {
+    const [low, high] = await dialing("ours", "ours");
+    await high.sees("up 0");
+    high.send(0, "hello");
+    await low.sees("1: hello");
+  });
+
+  test.each([
+    ["ours", undefined, /^missed 0: refused: the secret/],
+    ["ours", "theirs", /^missed 0: the secret/],
+    [undefined, "ours", /^missed 0/],
+  ])("a listener with %s and a dialer with %s do not", async (ofListener, ofDialer, line) => {
+    const [low, high] = await dialing(ofListener, ofDialer);
+    await Promise.all([high.sees(line), low.sees(/^log /)]);
+    expect([...low.lines, ...high.lines].filter((each) => each.startsWith("up"))).toEqual([]);
+  });
+
+  test("a program between the two ends cannot pass their proofs on", async () => {
+    const [real, between] = (await freePorts(2)).map((port) => ({ host: "127.0.0.1", port }));
+    const low = new Node(0, [real, real], null, undefined, "ours");
+    const high = new Node(1, [between, between], null, undefined, "ours");
+    const relay = createServer((socket) => {
+      const onward = connect(real).on("error", () => {});
+      socket
+        .on("error", () => {})
+        .pipe(onward)
+        .pipe(socket);
+    }).listen(between);
+    open.push(low.endpoint, high.endpoint, relay);
+    await low.endpoint.listen();
+    high.endpoint.dial([0]);
+    await high.sees(/^missed 0: the secret/);
+    expect(low.lines).not.toContain("up 1");
+  });
 });
 
 test("with keys, a replica cannot connect in the name of another, or displace it", async () => {
