@@ -213,15 +213,15 @@ const remember = ({ journal }: Opened, replica: number, number: number) =>
     journal.flush();
   });
 
-describe.each(Object.entries(replacements))("after a %s", (_, replace) => {
-  const openLong = async () => {
-    const first = await new Opened().keep("x".repeat(2 ** 20));
-    await remember(first, 0, 10);
-    await remember(first, 0, 2 ** 48 - 1);
-    first.journal.close();
-    return first;
-  };
+const openLong = async () => {
+  const first = await new Opened().keep("x".repeat(2 ** 20));
+  await remember(first, 0, 10);
+  await remember(first, 0, 2 ** 48 - 1);
+  first.journal.close();
+  return first;
+};
 
+describe.each(Object.entries(replacements))("after a %s", (_, replace) => {
   test("it has all its own starts, and the latest of each peer", async () => {
     const [first, second] = [await openLong(), new Opened()];
     await replace(second);

@@ -21,7 +21,7 @@ const labOf = async (given, replicas = 3) => {
   await Promise.all(nodes.map((node) => node.listening()));
   const gateway = await Service.start(["--cluster", file, "--timeout", "60s"], folder);
   onTestFinished(() => gateway.stop());
-  const keys = [];
+  const keys: string[] = [];
   return {
     nodes,
     start,

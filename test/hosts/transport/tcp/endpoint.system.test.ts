@@ -95,23 +95,22 @@ test("a probe finds only the right node of the right cluster, and leaves its lin
   expect(await Promise.all([finds(1, low), finds(0, low, other), finds(1, high)])).toEqual([false, false, false]);
 });
 
-describe("with a secret", () => {
-  const dialing = async (ofListener: string | undefined, ofDialer: string | undefined) => {
-    const addresses = (await freePorts(2)).map((port) => ({ host: "127.0.0.1", port }));
-    const [low, high] = [ofListener, ofDialer].map(
-      (secret, self) => new Node(self, addresses, null, undefined, secret),
-    );
-    open.push(low.endpoint, high.endpoint);
-    await low.endpoint.listen();
-    high.endpoint.dial([0]);
-    return [low, high];
-  };
+const dialing = async (ofListener: string | undefined, ofDialer: string | undefined) => {
+  const addresses = (await freePorts(2)).map((port) => ({ host: "127.0.0.1", port }));
+  const [low, high] = [ofListener, ofDialer].map((secret, self) => new Node(self, addresses, null, undefined, secret));
+  open.push(low.endpoint, high.endpoint);
+  await low.endpoint.listen();
+  high.endpoint.dial([0]);
+  return [low, high];
+};
 
+describe("with a secret", () => {
   test("those who have it connect", async () => {
     const [low, high] = await dialing("ours", "ours");
     await high.sees("up 0");
     high.send(0, "hello");
     await low.sees("1: hello");
+    expect(low.lines).toEqual(["up 1", "1: hello"]);
   });
 
   test.each([
