@@ -24,7 +24,7 @@ export const lostStateError = (
   const remedy =
     spare === null
       ? "the others serve without it while they have a quorum"
-      : `replace it${groups.length === 1 ? "" : " in each partition P"} with the spare: paxbench members ${clusterFlags}${groupFlag} replace ${layout.peersOf(self).indexOf(self)} ${spare}`;
+      : `replace it${groups.length === 1 ? "" : " in each partition P that has it"} with the spare: paxbench members ${clusterFlags}${groupFlag} replace ${layout.peersOf(self).indexOf(self)} ${spare}`;
   const fault = `this replica has lost its state and cannot rejoin: ${layout.nameOf(peer)} knows`;
   return new UsageError(
     inMemory

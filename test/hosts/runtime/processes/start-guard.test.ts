@@ -17,10 +17,13 @@ class Lab {
   #syncs = [];
 
   readonly settings;
+  /** The members of each partition. */
+  groups;
 
   constructor(replicas, { spares = 0, traitors = 0 } = {}) {
     const nodes = Array.from({ length: replicas }, (_, node) => node);
     this.settings = { nodes, firstMembers: firstReplicas(replicas - spares), traitors, hasAgents: false };
+    this.groups = [this.settings.firstMembers];
     this.disks = nodes.map(() => []);
   }
 
@@ -42,7 +45,7 @@ class Lab {
       this.kill(self);
     };
     const guard = new StartGuard(
-      { ...this.settings, self, members: () => null, forgotten, refused() {} },
+      { ...this.settings, self, members: () => this.groups, forgotten, refused() {} },
       { frames: (to) => ({ push: (bytes) => this.#send(self, to, bytes) }), flushTo() {}, lose() {} },
       { linked() {}, received: (from) => this.arrived.push(`${from}>${self}`) },
     );
@@ -159,6 +162,30 @@ test("the advice names the first spare that is unused", () => {
   const lab = new Lab(5, { spares: 2 }).start(0, 1, 2).kill(1);
   lab.disks[1] = [];
   expect(lab.start(1, 3, 1, 4, 1).stopped.map(([, spare]) => spare)).toEqual([3, 4, null]);
+});
+
+test("the advice names a spare that has replaced the replica in only some partitions", () => {
+  const lab = new Lab(4, { spares: 1 }).start(0, 1, 2, 3).kill(1);
+  lab.disks[1] = [];
+  lab.groups = [0b1101, 0b0111];
+  lab.start(1).groups = [0b1101, 0b1101];
+  expect(lab.start(1).stopped.map(([, spare]) => spare)).toEqual([3, null]);
+});
+
+test("a spare that has seen a start with the wrong folder refuses the right one only if it got a message", () => {
+  const upAfter = (send) => {
+    const lab = new Lab(4, { spares: 1 }).start(0, 1, 2).kill(0, 1, 2);
+    const right = lab.disks[1];
+    lab.disks[1] = [];
+    lab.startSilently(3);
+    lab.startSilently(1);
+    send(lab);
+    lab.settle();
+    lab.kill(1).disks[1] = right;
+    return lab.start(1).up;
+  };
+  expect(upAfter((lab) => lab.running.get(1).beforeMessage())).toEqual([1, 3]);
+  expect(upAfter((lab) => lab.broadcast(1))).toEqual([3]);
 });
 
 test("a folder of an earlier cluster stops its replica, and no other", () => {
