@@ -12,7 +12,7 @@ const eventually = (check) => vi.waitFor(check, { timeout: 60_000, interval: 100
 
 const labOf = async (given, replicas = 3) => {
   const folder = folderWith();
-  const file = written(folder, "cluster.yaml", await clusterOf(replicas, 0, given));
+  const file = written(folder, "cluster.yaml", await clusterOf(replicas, 0, { durability: undefined, ...given }));
   const nodes = [];
   const kill = (...ids) => Promise.all(ids.map((id) => nodes[id].end("SIGKILL")));
   const start = (...ids) => ids.forEach((id) => (nodes[id] = new NodeProcess("replica", id, file)));
