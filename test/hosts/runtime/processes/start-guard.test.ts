@@ -172,20 +172,19 @@ test("the advice names a spare that has replaced the replica in only some partit
   expect(lab.start(1).stopped.map(([, spare]) => spare)).toEqual([3, null]);
 });
 
-test("a spare that has seen a start with the wrong folder refuses the right one only if it got a message", () => {
-  const upAfter = (send) => {
-    const lab = new Lab(4, { spares: 1 }).start(0, 1, 2).kill(0, 1, 2);
-    const right = lab.disks[1];
-    lab.disks[1] = [];
-    lab.startSilently(3);
-    lab.startSilently(1);
-    send(lab);
-    lab.settle();
-    lab.kill(1).disks[1] = right;
-    return lab.start(1).up;
-  };
-  expect(upAfter((lab) => lab.running.get(1).beforeMessage())).toEqual([1, 3]);
-  expect(upAfter((lab) => lab.broadcast(1))).toEqual([3]);
+test.each([
+  ["accepts", "no", (lab) => lab.running.get(1).beforeMessage(), [1, 3]],
+  ["refuses", "a", (lab) => lab.broadcast(1), [3]],
+])("a spare %s the right folder after a wrong start that sent it %s message", (_, __, send, up) => {
+  const lab = new Lab(4, { spares: 1 }).start(0, 1, 2).kill(0, 1, 2);
+  const right = lab.disks[1];
+  lab.disks[1] = [];
+  lab.startSilently(3);
+  lab.startSilently(1);
+  send(lab);
+  lab.settle();
+  lab.kill(1).disks[1] = right;
+  expect(lab.start(1).up).toEqual(up);
 });
 
 test("a folder of an earlier cluster stops its replica, and no other", () => {
