@@ -1,4 +1,4 @@
-/** What the entry points in a checkout's package.json export. */
+/** What the entry points in package.json export. */
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
@@ -27,7 +27,8 @@ const membersIn = (module: object): string[] =>
   );
 
 /** Returns the sorted names of the values, types and class members of each entry point. */
-export const exportsOf = async (root: string) => {
+export const currentExports = async () => {
+  const root = join(import.meta.dirname, "../..");
   const { exports } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
   const all: Record<string, { values: string[]; types: string[]; members: string[] }> = {};
   for (const [entry, target] of Object.entries(exports)) {
