@@ -13,7 +13,7 @@ test("the README's first command serves requests, passes its checks and writes a
 
   const ended = await runNode([launcher, ...words], folder);
 
-  expect(ended).toMatchObject({ code: 0, stdout: expect.stringMatching(/^✓ .*same order/m) });
+  expect(ended).toMatchObject({ code: 0, stdout: expect.stringMatching(/^✓ The replicas ended in the same state/m) });
   const { runs } = JSON.parse(written("result.json"));
   expect(runs).toMatchObject([{ simulated: false, checks: { ledger: true, converged: true, exactlyOnce: true } }]);
   expect(runs[0].completed).toBeGreaterThan(0);

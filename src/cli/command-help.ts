@@ -1,11 +1,12 @@
 /** The help for one command. It replaces oclif's layout, which breaks long words. package.json names this class. */
 import type { Command } from "@oclif/core/command";
 import { Help } from "@oclif/core/help";
-import { commandLines, type Definition, definitions, helpWidth, indented } from "./help-layout.ts";
+import { terminalWidth } from "../report/terminal/terminal.ts";
+import { commandLines, type Definition, definitions, indented } from "./help-layout.ts";
 
 export default class CommandHelp extends Help {
   override showCommandHelp(command: Command.Loadable): Promise<void> {
-    this.log(commandHelp(command, helpWidth()));
+    this.log(commandHelp(command, terminalWidth()));
     return Promise.resolve();
   }
 }

@@ -1,9 +1,6 @@
 /** Lays out the help and the output of `list` for the terminal's width. Lines break only between words. */
-import { folded, terminalWidth } from "../report/terminal/terminal.ts";
+import { folded } from "../report/terminal/terminal.ts";
 import { lines } from "../report/text.ts";
-
-/** Help is for people even in a pipe, which usually leads to a pager. */
-export const helpWidth = (): number => (Number.isFinite(terminalWidth()) ? terminalWidth() : 80);
 
 /** Wraps each line of the text, and indents it. */
 export const indented = (text: string, indent: number, width: number): string =>

@@ -1,4 +1,4 @@
-/** The text that `paxbench list` prints. A pipe gets one whole line for each name and option, so that it can be searched. */
+/** The text that `paxbench list` prints. */
 import type { Asked } from "../bench/sweep/plan-file.ts";
 import type { OptionValue } from "../sdk/core/option.ts";
 import { definitions, indented } from "./help-layout.ts";
@@ -35,10 +35,9 @@ export interface Entry extends Asked {
 
 export type Listing = Partial<Record<Kind, readonly Entry[]>>;
 
-/** `width` is Infinity for a pipe. A terminal gets the names in the overview, summaries for a category, and options for a name. */
+/** Shows the names in the overview, summaries for a category, and options for a name. */
 export const listText = (listing: Listing, isOverview: boolean, width: number): string => {
   const sections = (Object.entries(listing) as [Kind, readonly Entry[]][]).map(([kind, entries]) => {
-    if (width === Infinity) return [headingOf(kind), ...entries.map(isOverview ? inOneLine : inFull)].join("\n");
     const body = isOverview
       ? indented(entries.map(({ name }) => name).join(", "), 2, width)
       : described(entries, width);
@@ -64,14 +63,3 @@ const described = (entries: readonly Entry[], width: number): string => {
   );
   return `${text}\n\nOptions, with their defaults:\n${lines.join("\n")}`;
 };
-
-const inOneLine = ({ name, summary, question }: Entry): string => `  ${name.padEnd(25)} ${question ?? summary}`;
-
-const inFull = ({ name, summary, question, measure, options = [] }: Entry): string =>
-  [
-    `  ${name.padEnd(24)} ${summary}`,
-    ...(question === undefined ? [] : [`      ${question} (measure: ${measure})`]),
-    ...options.map(
-      (option) => `      --set ${`${option.name}=${option.default}`.padEnd(24)} ${option.doc} (${option.allowed})`,
-    ),
-  ].join("\n");

@@ -1,12 +1,9 @@
 /** Shows the progress of long commands on stderr. */
 
 /** The minimum time between two updates, in ms. */
-const inTerminal = 100;
-const inPipe = 10_000;
-/** In a pipe, a command that takes less than this many ms prints no progress at all. */
-const firstInPipe = 1000;
+const interval = 100;
 
-/** In a terminal this is one line that overwrites itself. In a pipe it is an occasional new line. */
+/** This is one line that overwrites itself, so a file or a pipe gets none. */
 export class ProgressLine {
   readonly #stream = process.stderr;
   /** The earliest time of the next update. */
@@ -16,17 +13,15 @@ export class ProgressLine {
   #from = { at: 0, done: Infinity };
 
   constructor({ quiet }: { readonly quiet: boolean }) {
-    this.#due = quiet ? Infinity : this.#stream.isTTY ? 0 : performance.now() + firstInPipe;
+    this.#due = quiet || !this.#stream.isTTY ? Infinity : 0;
   }
 
   show(text: string): void {
     const now = performance.now();
     if (now < this.#due) return;
-    this.#due = now + (this.#stream.isTTY ? inTerminal : inPipe);
+    this.#due = now + interval;
     this.#shown = true;
-    this.#stream.write(
-      this.#stream.isTTY ? `\r\u001b[K${text.slice(0, (this.#stream.columns || 80) - 1)}` : `${text}\n`,
-    );
+    this.#stream.write(`\r\u001b[K${text.slice(0, (this.#stream.columns || 80) - 1)}`);
   }
 
   /** Estimates the remaining time, as in "  12 s left", or returns "" while it is too early. `done` is in 0 … 1. */
@@ -40,14 +35,13 @@ export class ProgressLine {
   }
 
   clear(): void {
-    if (this.#stream.isTTY && this.#shown) this.#stream.write("\r\u001b[K");
+    if (this.#shown) this.#stream.write("\r\u001b[K");
     this.#shown = false;
   }
 }
 
-/** Draws a progress bar for `done` in 0 … 1. In a pipe it shows only the percentage. */
+/** Draws a progress bar for `done` in 0 … 1. */
 export const bar = (done: number, width = 20): string => {
   const full = Math.round(done * width);
-  const drawn = process.stderr.isTTY ? `${"█".repeat(full)}${"░".repeat(width - full)} ` : "";
-  return `${drawn}${String(Math.round(done * 100)).padStart(3)} %`;
+  return `${"█".repeat(full)}${"░".repeat(width - full)} ${String(Math.round(done * 100)).padStart(3)} %`;
 };

@@ -5,23 +5,26 @@ import { ProgressLine } from "../../src/cli/progress.ts";
 
 afterEach(() => void vi.restoreAllMocks());
 
-/** Reports progress twice a second for 12 s of a fake clock, and returns the times that were printed. */
-const printedAt = (quiet: boolean): string[] => {
+/** Reports progress every 50 ms for 200 ms of a fake clock, and returns the times that were printed. */
+const printedAt = (isTTY: boolean, quiet: boolean): string[] => {
   const now = vi.spyOn(performance, "now").mockReturnValue(0);
-  const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
+  const write = vi.fn<(text: string) => boolean>();
+  vi.spyOn(process, "stderr", "get").mockReturnValue({ isTTY, write });
   const line = new ProgressLine({ quiet });
-  for (let ms = 0; ms <= 12_000; ms += 500) {
+  for (let ms = 0; ms <= 200; ms += 50) {
     now.mockReturnValue(ms);
     line.show(String(ms));
   }
   line.clear();
-  return write.mock.calls.map(([text]) => String(text));
+  return write.mock.calls.map(([text]) => text.replace("\r\u001b[K", ""));
 };
 
-test("a pipe gets its first line after a second, and then one every ten", () =>
-  expect(printedAt(false)).toEqual(["1000\n", "11000\n"]));
+test("a terminal gets ten updates a second, and then an empty line", () =>
+  expect(printedAt(true, false)).toEqual(["0", "100", "200", ""]));
 
-test("--quiet prints nothing", () => expect(printedAt(true)).toEqual([]));
+test("a pipe gets no progress", () => expect(printedAt(false, false)).toEqual([]));
+
+test("--quiet prints nothing", () => expect(printedAt(true, true)).toEqual([]));
 
 test("every command that shows progress has --quiet", () => {
   const cwd = `${import.meta.dirname}/../../src/cli`;

@@ -16,7 +16,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { ResultFile, RunResult } from "../../src/bench/result/result.ts";
-import { launcher, runNode, waitingFor, type Ended } from "../support/command.ts";
+import { launcher, runNode, showingProgress, waitingFor, type Ended } from "../support/command.ts";
 import { runCommand } from "../support/terminal.ts";
 import { expectRefusal } from "../support/refusal.ts";
 import { sampled } from "../support/wide.ts";
@@ -78,9 +78,9 @@ describe("paxbench run", () => {
   it("prints a table, and leaves a folder that results/latest links to", async () => {
     const { code, stdout, stderr } = await inTerminal(simulated);
     expect([code, stderr]).toEqual([0, ""]);
-    expect(stdout).toMatch(/simulated: all times are virtual/);
+    expect(stdout).toMatch(/^simulated on the topology/m);
     expect(stdout).toMatch(/^raft +\d/m);
-    expect(stdout).toMatch(/^nearest majority +59\.9/m);
+    expect(stdout).toMatch(/^round trip to a majority +59\.9/m);
     expect(readdirSync(join(folder, "results/latest")).sort()).toEqual([
       "findings.md",
       "histograms",
@@ -122,7 +122,7 @@ describe("paxbench run", () => {
       "name: wiped\nsteps:\n  - { at: 50ms, wipe: follower }\n  - { at: 60ms, slow: { replica: 0, each: 1ms } }\n",
     );
     const { code, stdout } = await inTerminal(
-      "run -p omnipaxos --transport sim --scenario wipe.yaml --duration 200ms --clients 1 --out wiped",
+      "run -p omnipaxos --transport sim --scenario wipe.yaml --duration 200ms --clients 1 --out wiped --verbose",
     );
     expect(code).toBe(0);
     expect(stdout).toMatch(/excluded by the protocol's model/);
@@ -211,7 +211,7 @@ describe("paxbench run", () => {
   sampled(it, ["run", "sweep --vary seed=1,2"])("%s keeps nothing after Ctrl-C in the warm-up", async (words) => {
     const cwd = mkdtempSync(join(folder, "warm-up-"));
     const flags = "-p raft --replicas 1 --clients 1 --set think=100ms --warmup 5m";
-    const child = spawn(process.execPath, [launcher, ...`${words} ${flags}`.split(" ")], { cwd });
+    const child = spawn(process.execPath, [showingProgress, launcher, ...`${words} ${flags}`.split(" ")], { cwd });
     child.stderr.on("data", (text: Buffer) => text.includes("warm-up") && child.kill("SIGINT"));
     expect(await once(child, "close")).toEqual([130, null]);
     expect(readdirSync(cwd)).toEqual([]);
@@ -241,19 +241,20 @@ describe("paxbench run", () => {
 });
 
 describe("paxbench list", () => {
-  it("has a line for each name, and all of a name that is given", async () => {
+  it("has each name, and all of a name that is given", async () => {
     const all = await runCommand(["list"], folder);
-    expect(all.stdout).toMatch(/^ {2}raft +Raft: /m);
+    expect(all.stdout).toMatch(/^protocols: .*\n {2}abd, .* raft,/);
+    expect((await runCommand(["list", "protocols"], folder)).stdout).toMatch(/^ {2}raft +Raft: /m);
     expect(all.stdout).not.toContain("--set preVote");
     expect(all.stdout).not.toMatch(/…$/m);
     const { stdout } = await runCommand(["list", "raft"], folder);
-    expect(stdout).toMatch(/^protocols\n {2}raft +Raft: .*\n {6}--set /);
+    expect(stdout).toMatch(/^protocols: .*\n {2}raft +Raft: .*\n {2}--set /s);
     expect(stdout).toContain("--set preVote=false");
     expect(stdout).not.toContain("epaxos");
   });
 
   it.each(["baselines", "yardsticks"])("%s has the heading baselines and the released key", async (word) => {
-    expect((await runCommand(["list", word], folder)).stdout).toMatch(/^baselines\n.* {2}floor /s);
+    expect((await runCommand(["list", word], folder)).stdout).toMatch(/^baselines: .* {2}floor /s);
     expect(Object.keys(JSON.parse((await runCommand(["list", word, "--json"], folder)).stdout))).toEqual([
       "yardsticks",
     ]);

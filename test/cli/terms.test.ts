@@ -71,7 +71,7 @@ test.each([
   expect(lines).toContain("tolerated failures differ: f=1 (protocol-0), f=2 (protocol-1)");
   expect(text).toContain("\nsimulated: all times are virtual");
   expect(text).toMatch(/protocol-0 \(f=1\) .* load generator/);
-  expect(text).toMatch(/protocol-1 {2}.* latency/);
+  expect(text).toMatch(/protocol-1 {2}.* not saturated/);
 });
 
 test("the header of a sweep has the conditions of its runs", () => {
@@ -80,13 +80,13 @@ test("the header of a sweep has the conditions of its runs", () => {
 
 test("a knee that the load generator caused says that the protocol was not saturated", () => {
   const lines = saturationSummary(ramp).split("\n");
-  expect(lines.filter((line) => line.includes("not saturated"))).toEqual([expect.stringMatching(/^protocol-0: /)]);
+  expect(lines.filter((line) => line.includes("was not saturated"))).toEqual([expect.stringMatching(/^protocol-0: /)]);
 });
 
 test("a step of a ramp that answered nothing has no latency", () => {
   const none = { ...response, count: 0, p50: 0, p99: 0 };
   const runs = ramp.runs.map((each) => ({ ...each, latencyMs: { ...each.latencyMs, response: none } }));
-  expect(saturationSummary({ ...ramp, runs })).toMatch(/^protocol-1 .* – +– +latency/m);
+  expect(saturationSummary({ ...ramp, runs })).toMatch(/^protocol-1 .* – +– +not saturated/m);
 });
 
 test("tolerance gets no remark if it differs only with the number of replicas, or is unknown", () => {

@@ -1,4 +1,4 @@
-/** Runs the commands whose output the manual quotes, and finds each quoted line in what a terminal shows. */
+/** Runs the commands whose output the manual quotes, and finds each quoted line in what they print. */
 import { expect, test } from "vitest";
 import { launcher, runNode } from "../support/command.ts";
 import { folderWith } from "../support/saved.ts";
@@ -16,11 +16,6 @@ const quotes = pages
     }),
   );
 
-const inTerminal = [
-  "--import",
-  "data:text/javascript,Object.assign(process.stdout, { isTTY: true, columns: 80, getWindowSize: () => [80, 24] })",
-];
-
 /** A quote may wrap and align its lines differently. In a live run, every number may differ too. */
 const comparable = (text, isLive) =>
   (isLive ? text.replaceAll(/\d[\d.,]*/g, "0") : text).replaceAll(/\s+/g, " ").trim();
@@ -29,7 +24,7 @@ test("the guides' quotes are found", () =>
   expect(quotes.filter(({ page }) => page.startsWith("docs/guides")).length).toBeGreaterThanOrEqual(5));
 
 sampled(test, quotes)("$page has the output of $words", { timeout: 600_000 }, async ({ words, text }) => {
-  const { code, stdout } = await runNode([...inTerminal, launcher, ...words], folderWith());
+  const { code, stdout } = await runNode([launcher, ...words], folderWith());
   expect(code).toBe(0);
   const isLive = /^run in /m.test(stdout);
   // What limits a live run, and how long it warms up, depends on the machine.

@@ -300,9 +300,9 @@ test.each([
   expect(notes).toEqual(levels.map((level) => ({ level, text: expect.stringContaining("--plan capacity") })));
 });
 
-test("a terminal gets only the answer, and --verbose all tables before it", () => {
+test("a sweep prints only the answer, and --verbose all tables before it", () => {
   const result = decidedBy(undefined, overConflicts(run(0), run(1)));
-  const [brief, full] = ["brief", "full"].map((form) => sweepSummary(result, form));
+  const [brief, full] = ["brief", "verbose"].map((form) => sweepSummary(result, form));
   expect([brief, full].map((text) => [text.endsWith(screenOf(result)), text.includes("ops/s")])).toEqual([
     [true, false],
     [true, true],

@@ -103,9 +103,8 @@ const whereShown = (result): string[] => {
   const point = result.runs.filter(({ varied }) => varied.clients === 1);
   const texts = {
     terminal: sweepSummary(result, "brief") + briefSummary(point),
-    pipe: sweepSummary(result, "full") + summary(point),
     "verbose sweep": sweepSummary(result, "verbose"),
-    "verbose run": summary(point, undefined, "verbose"),
+    "verbose run": summary(point),
     answer: section!.answer!.notes.map(({ text }) => text).join(),
     figure: doubtsIn(section!.setting, mainNotesOn(namedSeries(section!.setting))).join(),
     csv: section!.tables.map(csvOfTable).join(),
@@ -116,7 +115,7 @@ const whereShown = (result): string[] => {
 };
 
 describe("noise in the repeats of a point", simulation, () => {
-  const everywhere = ["terminal", "pipe", "verbose sweep", "verbose run", "answer", "figure", "csv"];
+  const everywhere = ["terminal", "verbose sweep", "verbose run", "answer", "figure", "csv"];
 
   test.each(["dispersion", "warmup"])("needs --verbose if %s hit one of them", (rule) =>
     expect(whereShown(noisy(({ repeat }) => repeat === 1, rule))).toEqual(["verbose sweep", "verbose run", "csv"]),

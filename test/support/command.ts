@@ -23,10 +23,8 @@ export interface CommandOptions {
 export const waitingFor = (options: CommandOptions): string =>
   `--import=${import.meta.resolve("./late-windows-preload.ts")}?options=${encodeURIComponent(JSON.stringify(options))}`;
 
-/** Lines of progress depend on the clock: a busy machine prints some, and an idle one none. */
-const progress = /^(?: *\d+ %.*|reading .*: \d+ lines|waiting for the members .*)\n/gm;
-
-export const withoutProgress = (stderr: string): string => stderr.replaceAll(progress, "");
+/** This option of Node makes a command show its progress, as if stderr were a terminal. */
+export const showingProgress = "--import=data:text/javascript,process.stderr.isTTY=true";
 
 /** Runs this Node on `args` in the folder `cwd`. `interrupt`: Ctrl-C after so many ms, or once it answers true. */
 export const runNode = async (
@@ -51,7 +49,7 @@ export const runNode = async (
     child.on("close", (status, signal) => resolve(signal ?? status!)),
   );
   clearInterval(timer);
-  return { code, stdout, stderr: withoutProgress(stderr) };
+  return { code, stdout, stderr };
 };
 
 /** Exit code 3 also means that requests got no reply, or that the replies stopped. A repeat would hide such a bug. */

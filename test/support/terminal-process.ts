@@ -26,6 +26,9 @@ const run = async ({ words, cwd, options }: { words: string[]; cwd: string; opti
   process.chdir(cwd);
   process.argv = [process.execPath, launcher, ...words];
   process.exitCode = undefined;
+  // Tests look for whole sentences and rows, so only the help and the lists are wrapped.
+  const isHelp = words.length === 0 || words.some((word) => ["--help", "-h", "help", "list", "--list"].includes(word));
+  process.stdout.columns = isHelp ? 80 : Infinity;
   // A command is over when a process of its own would exit, so one that leaves a timer or a thread behind hangs here too.
   process.channel!.unref();
   const windows = options && (await import("./late-windows.ts"));

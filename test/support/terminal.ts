@@ -5,7 +5,7 @@ import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, relative, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
-import { withoutProgress, type CommandOptions, type Ended } from "./command.ts";
+import type { CommandOptions, Ended } from "./command.ts";
 import { shortRunOptions } from "./v8-options.ts";
 
 const contentOf = (url: string): string | null =>
@@ -53,7 +53,7 @@ export class Terminal {
     const { stdout, stderr } = this.#output;
     this.#output = { stdout: "", stderr: "" };
     for (const url of plugins) this.#plugins.set(url, contentOf(url));
-    return { code, stdout, stderr: withoutProgress(stderr) };
+    return { code, stdout, stderr };
   }
 
   async close(): Promise<void> {

@@ -8,7 +8,7 @@ import { briefWarnings } from "../../../src/report/terminal/brief-warnings.ts";
 import { briefSummary } from "../../../src/report/terminal/brief.ts";
 import { marginCell } from "../../../src/report/terminal/medians.ts";
 import { sweepSummary } from "../../../src/report/terminal/sweep-summary.ts";
-import { formOf } from "../../../src/report/terminal/terminal.ts";
+import { inForm, terminalWidth } from "../../../src/report/terminal/terminal.ts";
 import { alertsIn, resultOf, run, sectionsOf, sourceOf, world, textsIn } from "../fixture.ts";
 import { around, pairedRuns } from "../live-runs.ts";
 import { escaped, expectTexts } from "../../support/texts.ts";
@@ -16,7 +16,7 @@ import { escaped, expectTexts } from "../../support/texts.ts";
 const useStdout = (isTTY: boolean): void =>
   void vi
     .spyOn(process, "stdout", "get")
-    .mockReturnValue(Object.create(stdout, { isTTY: { value: isTTY }, columns: { value: 80 } }));
+    .mockReturnValue(Object.create(stdout, { isTTY: { value: isTTY }, columns: { value: isTTY ? 80 : undefined } }));
 const { stdout } = process;
 beforeEach(() => useStdout(true));
 afterEach(() => void vi.restoreAllMocks());
@@ -26,10 +26,12 @@ const warned = (rule: WarningRule): { warnings: Warning[] } => ({ warnings: [{ r
 const verdict = (...runs: RunResult[]): string[] =>
   briefVerdict(runs).map((line) => stripVTControlCharacters(line).replaceAll("\n ", ""));
 
-test("only a terminal without --verbose gets the brief form", () => {
-  expect([formOf(false), formOf(true)]).toEqual(["brief", "verbose"]);
+const layouts = () => [true, false].map((verbose) => inForm(verbose, (form) => `${form} ${terminalWidth()}`));
+
+test("a pipe gets the form and the width of a terminal, and whole rows with --verbose", () => {
+  expect(layouts()).toEqual(["verbose 80", "brief 80"]);
   useStdout(false);
-  expect(formOf(false)).toBe("full");
+  expect(layouts()).toEqual(["verbose Infinity", "brief 80"]);
 });
 
 test.each([

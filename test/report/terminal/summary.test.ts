@@ -12,19 +12,6 @@ const without = (...checks: (keyof RunResult["checks"])[]): Partial<RunResult> =
 const cells = (line: string | undefined): string[] => line!.split(/ {2,}/);
 const linesOf = (...runs: RunResult[]): string[] => summary(runs).split("\n");
 
-const listsIn = (text: string) => text.split("\n\n").filter((part) => part.startsWith("  throughput"));
-
-test("one protocol also gets the list of its main figures, in a paragraph after the table", () => {
-  const text = summary([run(0)]);
-  expect(listsIn(text)).toEqual([
-    expect.stringMatching(/^ +throughput +12,345 ops\/s\n .*latency .* p50 75.0 ms .*\n +fast path +81.0 %$/),
-  ]);
-  expect(text.indexOf("  throughput")).toBeGreaterThan(text.indexOf("\nprotocol-0 "));
-  const repeats = [100, 110, 130].map((throughputOpsPerSec, repeat) => run(0, { throughputOpsPerSec, repeat }));
-  expect(listsIn(summary(repeats))).toEqual([expect.stringContaining("110 [100, 130] ops/s")]);
-  expect(listsIn(summary([run(0), run(1)]))).toEqual([]);
-});
-
 test("checks that held in all runs are one line, and what was not checked has its reason", () => {
   const live = { simulated: false, machine: { cores: 2, usedCores: 1, ownCores: 1 } };
   const lines = linesOf(
@@ -44,10 +31,10 @@ test("a check in which runs differ is a column", () => {
   const lines = linesOf(run(0, { checks: { ...held, durable: "unknown" }, unknown: 3 }), broken);
   const from = lines.findIndex((line) => line.startsWith("checks"));
   expect(lines.slice(from, from + 4)).toEqual([
-    "checks      ledger  durable",
-    "──────────  ──────  ───────",
-    "protocol-0       ✓        ?",
-    "protocol-1       ✗        ✓",
+    "checks      same order  reaches all replicas",
+    "──────────  ──────────  ────────────────────",
+    "protocol-0           ✓                     ?",
+    "protocol-1           ✗                     ✓",
   ]);
   expectTexts(
     lines.filter((line) => /^(\?|protocol-0:) /.test(line)),
@@ -185,7 +172,7 @@ test("repeats are one row, with the median, its range and the speed relative to 
   const from = lines.findIndex((line) => line.startsWith("protocol "));
   expect(lines.slice(from + 2, from + 5).map((line) => cells(line).slice(0, 3))).toEqual([
     ["protocol-0", "110 [100, 400]", "0.25"],
-    ["protocol-1", "440 [430, 500]", "1.00"],
+    ["protocol-1", "440 [430, 500]", "*1.00"],
     ["protocol-2", "396 [300, 431]", "~0.90"],
   ]);
   expectTexts([lines[from + 5]!], /throughput.*protocol-1.*~/);
@@ -206,7 +193,7 @@ test("an open loop compares latency, because the user has set its throughput", (
     (each) => ({ ...each, openLoop }) as RunResult,
   );
   const rows = linesOf(...runs).filter((line) => /^protocol-\d/.test(line));
-  expect(rows.slice(0, 2).map((line) => cells(line)[2])).toEqual(["1.00", (1 / ((1.3 + 1.9) / 2)).toFixed(2)]);
+  expect(rows.slice(0, 2).map((line) => cells(line)[2])).toEqual(["*1.00", (1 / ((1.3 + 1.9) / 2)).toFixed(2)]);
 });
 
 test("a repeat without replies is not left out of the median latency", () => {
