@@ -81,7 +81,7 @@ const upgradedWorkload = async (use: PluginUse): Promise<PluginUse> => {
 };
 
 /** Returns today's URL of what was built in, wherever paxbench was installed then. Returns undefined for a plug-in. */
-const builtInUrlOf = (kind: "protocol" | "workload", { spec, url }: PluginUse): string | undefined => {
+export const builtInUrlOf = (kind: "protocol" | "workload", { spec, url }: PluginUse): string | undefined => {
   for (const each of kind === "protocol" ? ([kind, "yardstick"] as const) : [kind]) {
     const name = spelled(spec, listPlugins(each));
     const today = name === undefined ? undefined : builtInPlugin(each, name);

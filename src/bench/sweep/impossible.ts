@@ -154,7 +154,7 @@ const without = (file: PlanFile, dropped: readonly Setting[]): PlanFile => {
     !dropped.some((each) => each.section === section && each.key === key && (text ?? each.text) === each.text);
   const { set } = file.run;
   const axes = file.axes
-    .map(({ key, texts }) => ({ key, texts: texts.filter((text) => keeps("vary", key, text)) }))
+    .map((axis) => ({ ...axis, texts: axis.texts.filter((text) => keeps("vary", axis.key, text)) }))
     .filter(({ texts }) => texts.length > 0);
   const { question: _, ...unasked } = file.asked;
   return {

@@ -2,9 +2,10 @@
 import { UsageError } from "../../sdk/core/errors.ts";
 import { notice } from "../../sdk/text/notices.ts";
 import { runDefaults } from "../plan/flags.ts";
+import { harnessName } from "../plan/precedence.ts";
 import { haveSameKeys, isSameKey, pointOf } from "./impossible.ts";
 import { type SweepFlags } from "./overrides.ts";
-import { problemOfKey, valuesOf, variedFlags } from "./vary.ts";
+import { flagKeys, problemOfKey, valuesOf, variedFlags } from "./vary.ts";
 import { settingName, settingValue } from "../../sdk/core/setting.ts";
 
 /** A value of the command line that looks like a list or a range. */
@@ -44,7 +45,9 @@ export const withVaried = (given: SweepFlags, list: List): SweepFlags => {
   if (typeof values === "string") throw new UsageError(`${spelling(list)}: ${values}`);
   if (/^\d{1,2}(?:,\d{3})+$/.test(text))
     notice(`${spelling(list)} is read as ${values.length} values, not as one number`);
-  const placeOf = (axis: string): number => given.order?.indexOf(settingName(axis)) ?? 0;
+  const placeOf = (axis: string): number =>
+    given.order?.findIndex((each) => [each, `${harnessName}.${each}`].includes(settingName(axis))) ?? 0;
+  const owner = setting === undefined && flagKeys.includes(key) ? `${harnessName}.` : "";
   return {
     ...given,
     flags: {
@@ -53,7 +56,7 @@ export const withVaried = (given: SweepFlags, list: List): SweepFlags => {
       set: given.flags.set.filter((each) => each !== setting),
     },
     typed: new Set([...given.typed].filter((name) => setting !== undefined || name !== key)),
-    vary: [...given.vary, `${key}=${text}`].sort((a, b) => placeOf(a) - placeOf(b)),
+    vary: [...given.vary, `${owner}${key}=${text}`].sort((a, b) => placeOf(a) - placeOf(b)),
   };
 };
 

@@ -2,6 +2,7 @@
 import { z } from "zod";
 import type { RunFlags } from "../plan/flags.ts";
 import { builtIn, fileOf } from "../plan/catalog.ts";
+import { harnessName } from "../plan/precedence.ts";
 import { allowedOf, decidingMetrics } from "../result/metric.ts";
 import type { ResultFile } from "../result/result.ts";
 import { millisecond } from "../../sdk/core/ids.ts";
@@ -9,7 +10,7 @@ import { parseDuration } from "../../sdk/core/option.ts";
 import { onOneLine, parseList } from "../../sdk/core/spelling.ts";
 import { fields, nameField, readLocated } from "../../sdk/text/shaped.ts";
 import { withPath } from "./plan-paths.ts";
-import { problemOfKey, valuesOf, variedFlags, type Axis } from "./vary.ts";
+import { axisOf, flagKeys, problemOfKey, valuesOf, variedFlags, type Axis } from "./vary.ts";
 
 export type Asked = Pick<
   NonNullable<ResultFile["sweep"]>,
@@ -19,6 +20,7 @@ export type Asked = Pick<
 export interface PlanFile {
   readonly name: string;
   readonly summary: string;
+  readonly isBuiltIn: boolean;
   readonly asked: Asked;
   /** The flags of `run` that the file sets. */
   readonly run: Partial<RunFlags>;
@@ -134,6 +136,10 @@ const shape = fields({
       error: "allowed in at: the keys of vary, with values that it has",
     },
   )
+  .refine(({ vary: varied }) => !flagKeys.some((key) => key in varied && `${harnessName}.${key}` in varied), {
+    path: ["vary"],
+    error: "allowed: a flag's name either with run. or without it",
+  })
   .refine(
     ({ titles = {}, run }) => Object.keys(titles).every((alias) => definitionIn(run.protocol, alias) !== undefined),
     {
@@ -145,7 +151,7 @@ const shape = fields({
     path: ["titles"],
     error: "allowed: a different title for each alias",
   })
-  .refine((plan) => plan.latencyBound === undefined || Object.keys(plan.vary)[0] === "clients", {
+  .refine((plan) => plan.latencyBound === undefined || axisOf(Object.keys(plan.vary)[0] ?? "", []).key === "clients", {
     path: ["latencyBound"],
     error: "allowed if clients is the first key of vary",
   });
@@ -169,9 +175,16 @@ export const loadPlan = (spec: string): PlanFile => {
     vary: varied,
     longer,
   } = content;
+  const isBuiltIn = [...builtIn("plans").values()].includes(file);
+  const axes = Object.entries(varied).map(([typed, texts]): Axis => {
+    // A built-in plan knows no plug-in, so its flags always mean the harness.
+    const axis = axisOf(isBuiltIn && flagKeys.includes(typed) ? `${harnessName}.${typed}` : typed, texts, flagKeys);
+    return { ...axis, texts: withPaths(axis.key, texts) };
+  });
   return {
     name,
     summary,
+    isBuiltIn,
     asked: {
       ...(question && { question }),
       ...(measure && { measure }),
@@ -184,7 +197,7 @@ export const loadPlan = (spec: string): PlanFile => {
         .filter(([, value]) => value !== undefined)
         .map(([key, value]) => [key, withPaths(key, value)]),
     ),
-    axes: Object.entries(varied).map(([key, texts]) => ({ key, texts: withPaths(key, texts) })),
+    axes,
     longer,
     locationOf: (key) =>
       locationOf(
@@ -192,11 +205,13 @@ export const loadPlan = (spec: string): PlanFile => {
           ? ["vary"]
           : key in varied
             ? ["vary", key]
-            : key in content.run
-              ? ["run", key]
-              : key === "versus"
-                ? [key]
-                : ["run", "set", key],
+            : `${harnessName}.${key}` in varied
+              ? ["vary", `${harnessName}.${key}`]
+              : key in content.run
+                ? ["run", key]
+                : key === "versus"
+                  ? [key]
+                  : ["run", "set", key],
       ),
   };
 };

@@ -8,7 +8,7 @@ import { environmentNow } from "../result/environment.ts";
 import type { RunResult, Varied } from "../result/result.ts";
 import { withScaledTimers } from "./overrides.ts";
 import type { SweepPlan, SweepPoint } from "./plan.ts";
-import { variedFlags } from "./vary.ts";
+import { flagKeys, variedFlags } from "./vary.ts";
 import { settingName } from "../../sdk/core/setting.ts";
 
 /**
@@ -23,11 +23,17 @@ export const planPoints = async (
 ): Promise<SweepPoint[]> => {
   const models = points.filter(({ varied }) => varied[key] === points[0]!.varied[key]);
   const panelOf = (varied: Varied): string => JSON.stringify({ ...varied, [key]: null, seed: null });
+  // A plug-in's option that has the name of the varied flag is the same at all points.
+  const settings = points.map(({ plan }) => plan.typed.set.findLast((setting) => settingName(setting) === key));
+  const isFlag = flagKeys.includes(key) && new Set(settings).size === 1;
   const planned: SweepPoint[] = [];
   for (const point of wanted) {
     const value = point[key]!;
     for (const model of models.filter(({ varied }) => panelOf(varied) === panelOf(point))) {
-      const plan = await planIfValid(withScaledTimers(movedTo(model.plan.typed, key, String(value)), timers), cwd);
+      const plan = await planIfValid(
+        withScaledTimers(movedTo(model.plan.typed, key, String(value), isFlag), timers),
+        cwd,
+      );
       if (plan !== null) planned.push({ varied: { ...model.varied, [key]: value }, plan });
     }
   }
@@ -36,7 +42,7 @@ export const planPoints = async (
 
 /** Returns why points that are planned now would not be comparable with the sweep's `runs`, or null if they would. */
 export const whatChanged = async (
-  { points }: SweepPlan,
+  { points, version }: SweepPlan,
   runs: readonly RunResult[],
   cwd: string,
 ): Promise<string | null> => {
@@ -45,6 +51,7 @@ export const whatChanged = async (
   const isCurrent = ({ environment, protocol, source }: RunResult): boolean =>
     environment.git === git && environment.paxbench === paxbench && source === (sources.get(protocol) ?? source);
   if (!runs.every(isCurrent)) return "the sweep has runs of another version of paxbench or of a protocol";
+  if (version === undefined) return "the sweep was planned with another version of paxbench";
   for (const { plan } of points) {
     if (plan.protocols.some(({ implied }) => implied))
       return "the sweep was planned with another version of a protocol";
@@ -55,9 +62,9 @@ export const whatChanged = async (
   return null;
 };
 
-const movedTo = (flags: RunFlags, key: string, text: string): RunFlags => {
+const movedTo = (flags: RunFlags, key: string, text: string, isFlag: boolean): RunFlags => {
   const index = flags.set.findLastIndex((setting) => settingName(setting) === key);
-  if (index >= 0) return { ...flags, set: flags.set.with(index, `${key}=${text}`) };
+  if (index >= 0 && !isFlag) return { ...flags, set: flags.set.with(index, `${key}=${text}`) };
   return variedFlags.some((flag) => flag === key) ? { ...flags, [key]: text } : flags;
 };
 

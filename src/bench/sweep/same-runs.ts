@@ -4,7 +4,7 @@ import type { OptionValue } from "../../sdk/core/option.ts";
 import { perProtocol } from "../plan/per-protocol.ts";
 import { harnessOptions } from "../plan/harness-options.ts";
 import type { Plan } from "../plan/planned.ts";
-import { harnessName } from "../plan/precedence.ts";
+import { harnessName, ownerOf } from "../plan/precedence.ts";
 import { defaultsOf, type PluginUse, type SubjectUse } from "../plan/subject.ts";
 import { sweepAskedFor } from "./folder.ts";
 import type { SweepPlan } from "./plan.ts";
@@ -106,5 +106,9 @@ const ofHarness = (a: Plan, b: Plan): Difference[] => {
   const defaults = defaultsOf({ options: harnessOptions });
   const typed = [...a.typed.set, ...b.typed.set].map(settingName);
   const counts = (name: string): boolean => typed.includes(name) || typed.includes(`${harnessName}.${name}`);
-  return differencesIn("", { options: { ...a.harness }, defaults }, { options: { ...b.harness }, defaults }, counts);
+  const [one, two] = [a, b].map(({ harness }) => ({ options: { ...harness }, defaults }));
+  return differencesIn("", one!, two!, counts).map((difference) => {
+    const key = `${harnessName}.${difference.name}`;
+    return ownerOf(difference.name, [...a.protocols, a.workload]) ? { ...difference, name: key, key } : difference;
+  });
 };

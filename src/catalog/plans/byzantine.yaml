@@ -16,6 +16,6 @@ run:
   replicas: 4
   warmup: 300ms
   duration: 1s
-  set: { ask: leader, tentative.tentative: true, signed.signatures: true }
+  set: { run.ask: leader, tentative.tentative: true, signed.signatures: true }
 vary:
   clients: [1, 4, 16, 64, 256]

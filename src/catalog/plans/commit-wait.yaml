@@ -10,6 +10,6 @@ run:
   conflict: 0
   clients: 1
   duration: 3s
-  set: { transactions: true }
+  set: { run.transactions: true }
 vary:
-  epsilon: [0, 4, 7, 10, 15, 20, 25, 30]
+  run.epsilon: [0, 4, 7, 10, 15, 20, 25, 30]

@@ -16,7 +16,7 @@ run:
   duration: 1s
   conflict: 0.02
   set:
-    connections: per-client
+    run.connections: per-client
     # Like EPaxos, the leaders ask only a quorum.
     multipaxos.thrifty: true
     raft.thrifty: true

@@ -10,7 +10,7 @@ run:
   clients: 20
   warmup: 200ms
   duration: 300ms
-  set: { staleness: 100ms }
+  set: { run.staleness: 100ms }
 vary:
   reads: [0.5, 0.75, 0.9, 0.95, 1]
   read-by: [log, lease, snapshot]

@@ -12,7 +12,7 @@ run:
   duration: 2s
   # With batches, the result would depend on how well the clients stay in lockstep and share commands.
   # Without short random pauses, requests can travel in waves, between which the leader is idle.
-  set: { batch: 1, think: 0.05 }
+  set: { run.batch: 1, run.think: 0.05 }
 vary:
   reads: [0, 0.5, 0.75, 0.9, 0.95, 1]
   read-by: [log, index, lease, quorum, local]

@@ -20,4 +20,4 @@ run:
     # As in the paper, a fast commit is announced before it is on disk.
     epaxos-told.fastCommit: told
 vary:
-  diskSync: [100us, 300us, 1ms, 3ms, 10ms]
+  run.diskSync: [100us, 300us, 1ms, 3ms, 10ms]

@@ -9,7 +9,7 @@ tolerance: { share: 0.1, why: "which commands are concurrent depends on the roun
 unit: "%"
 x: commands on one key, %
 y: fast path
-run: { clients: 1, duration: 100s, set: { batch: 1, valueBytes: 100 } }
+run: { clients: 1, duration: 100s, set: { run.batch: 1, valueBytes: 100 } }
 series:
   - name: "Atlas f=1"
     measure: { kind: fastPath }

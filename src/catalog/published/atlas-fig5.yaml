@@ -15,7 +15,7 @@ tolerance: { share: 0.1, why: "the round trips were measured on another day; pro
 unit: ms
 x: sites with a replica
 y: mean response latency
-run: { topology: atlas-gcp-13, leader: southamerica-east1, conflict: 0.02, clients: 77, warmup: 1s, duration: 3s, set: { batch: 1, valueBytes: 100 } }
+run: { topology: atlas-gcp-13, leader: southamerica-east1, conflict: 0.02, clients: 77, warmup: 1s, duration: 3s, set: { run.batch: 1, valueBytes: 100 } }
 series:
   - name: EPaxos
     measure: { kind: latency, of: response, statistic: mean, over: mean }
@@ -31,7 +31,7 @@ series:
   - name: "FPaxos f=1"
     measure: { kind: latency, of: response, statistic: mean, over: mean }
     theory: log
-    run: { protocol: multipaxos, set: { ask: leader, phase2Quorum: 2 } }
+    run: { protocol: multipaxos, set: { run.ask: leader, phase2Quorum: 2 } }
     points:
       - { at: 3, value: 431, readOffPlot: true, error: 3, run: { replicas: 3 } }
       - { at: 5, value: 421, readOffPlot: true, error: 3, run: { replicas: 5 } }
@@ -42,7 +42,7 @@ series:
   - name: "FPaxos f=2"
     measure: { kind: latency, of: response, statistic: mean, over: mean }
     theory: log
-    run: { protocol: multipaxos, set: { ask: leader, phase2Quorum: 3 } }
+    run: { protocol: multipaxos, set: { run.ask: leader, phase2Quorum: 3 } }
     points:
       - { at: 5, value: 432, readOffPlot: true, error: 3, run: { replicas: 5 } }
       - { at: 7, value: 467, readOffPlot: true, error: 3, run: { replicas: 7 } }

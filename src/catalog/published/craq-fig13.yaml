@@ -12,7 +12,7 @@ tolerance: { share: 0.05, why: "the text names no latency but the round trip" }
 unit: ms
 x: writes per second
 y: mean latency of a read
-run: { topology: craq-atc09, workload: one-key, clients: 1, rate: 200, duration: 20s, set: { arrivals: fixed, valueBytes: 500 } }
+run: { topology: craq-atc09, workload: one-key, clients: 1, rate: 200, duration: 20s, set: { run.arrivals: fixed, valueBytes: 500 } }
 series:
   - name: "Chain Replication"
     measure: { kind: latency, of: read, statistic: mean, over: mean }

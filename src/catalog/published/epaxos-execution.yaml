@@ -11,7 +11,7 @@ tolerance: { share: 0.1, why: "as for epaxos-fig4-5" }
 unit: ms
 x: sites
 y: median execution latency
-run: { protocol: epaxos, conflict: 1, duration: 30s, set: { execution: hold, batch: 1 } }
+run: { protocol: epaxos, conflict: 1, duration: 30s, set: { execution: hold, run.batch: 1 } }
 series:
   - name: lowest site
     measure: { kind: latency, of: execute, statistic: p50, over: min }

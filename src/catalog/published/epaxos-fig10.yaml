@@ -13,7 +13,7 @@ tolerance: { share: 0, why: "the figure is compared in words" }
 unit: ""
 x: failure
 y: service
-run: { replicas: 3, conflict: 0, rate: 10000, scenario: leader-isolated, warmup: 500ms, duration: 4500ms, set: { outstanding: 2000 } }
+run: { replicas: 3, conflict: 0, rate: 10000, scenario: leader-isolated, warmup: 500ms, duration: 4500ms, set: { run.outstanding: 2000 } }
 series:
   - name: Multi-Paxos
     measure: { kind: outage, atLeastMs: 500 }

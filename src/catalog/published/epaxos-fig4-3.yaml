@@ -16,7 +16,7 @@ tolerance: { share: 0.1, why: "the paper's own talk shows another run of this se
 unit: ms
 x: site
 y: median commit latency
-run: { topology: epaxos-sosp13-3, leader: CA, duration: 20s, set: { batch: 1 } }
+run: { topology: epaxos-sosp13-3, leader: CA, duration: 20s, set: { run.batch: 1 } }
 series:
   - name: "EPaxos 100 %"
     measure: { kind: latency, of: commit, statistic: p50, over: site }

@@ -16,7 +16,7 @@ unit: ops/s
 x: replicas
 y: throughput
 relativeTo: "EPaxos 0 %"
-run: { topology: lan, replicas: 5, costs: even, clients: 100, warmup: 500ms, duration: 2s, set: { batch: 1, valueBytes: 16 } }
+run: { topology: lan, replicas: 5, costs: even, clients: 100, warmup: 500ms, duration: 2s, set: { run.batch: 1, valueBytes: 16 } }
 series:
   - name: "EPaxos 0 %"
     measure: { kind: throughput }
@@ -40,7 +40,7 @@ series:
       - { at: 5 replicas, value: 31100, readOffPlot: true, error: 300 }
   - name: Multi-Paxos
     measure: { kind: throughput }
-    run: { protocol: multipaxos, conflict: 0, set: { ask: leader, thrifty: true } }
+    run: { protocol: multipaxos, conflict: 0, set: { run.ask: leader, thrifty: true } }
     points:
       - { at: 5 replicas, value: 27100, readOffPlot: true, error: 300 }
   - name: Mencius
@@ -65,6 +65,6 @@ series:
       - { at: 5 replicas, value: 19700, readOffPlot: true, error: 300 }
   - name: "Multi-Paxos with slow leader"
     measure: { kind: throughput }
-    run: { protocol: multipaxos, conflict: 0, scenario: leader-busy, set: { ask: leader, thrifty: true } }
+    run: { protocol: multipaxos, conflict: 0, scenario: leader-busy, set: { run.ask: leader, thrifty: true } }
     points:
       - { at: 5 replicas, value: 8500, readOffPlot: true, error: 300 }

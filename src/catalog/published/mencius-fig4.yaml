@@ -10,7 +10,7 @@ unit: ops/s
 x: values of
 y: throughput
 relativeTo: Paxos
-run: { topology: mencius-osdi08-3, conflict: 0, clients: 300, duration: 20s, set: { batch: 1, valueBytes: 4000 } }
+run: { topology: mencius-osdi08-3, conflict: 0, clients: 300, duration: 20s, set: { run.batch: 1, valueBytes: 4000 } }
 series:
   - name: "Paxos"
     measure: { kind: throughput }

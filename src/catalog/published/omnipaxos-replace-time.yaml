@@ -17,7 +17,7 @@ tolerance: { share: 0, why: "the paper has bounds" }
 unit: s
 x: replaced
 y: time
-run: { replicas: 5, costs: even, clients: 100, duration: 8s, workload: ycsb, set: { mix: c, records: 40000, ask: leader, batch: 1 } }
+run: { replicas: 5, costs: even, clients: 100, duration: 8s, workload: ycsb, set: { mix: c, records: 40000, run.ask: leader, run.batch: 1 } }
 series:
   - name: "Omni-Paxos, reduced"
     measure:

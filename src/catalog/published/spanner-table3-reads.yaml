@@ -22,7 +22,7 @@ run:
   clients: 50
   warmup: 250ms
   duration: 500ms
-  set: { keys: 2500, exponent: 0, writes: 0, valueBytes: 4096, epsilon: 4ms, staleness: 1s }
+  set: { keys: 2500, exponent: 0, writes: 0, valueBytes: 4096, run.epsilon: 4ms, run.staleness: 1s }
 series:
   - name: "snapshot read"
     measure: { kind: throughput }

@@ -24,30 +24,30 @@ run:
   rate: 20
   warmup: 2s
   duration: 2s
-  set: { arrivals: fixed, keys: 2500, exponent: 0, valueBytes: 4096, ask: leader }
+  set: { run.arrivals: fixed, keys: 2500, exponent: 0, valueBytes: 4096, run.ask: leader }
 series:
   - name: "write, no commit wait"
     measure: { kind: latency, of: response, statistic: mean, over: mean }
-    run: { durability: fsync, rate: 2, duration: 8s, set: { diskSync: 9000, writes: 1 } }
+    run: { durability: fsync, rate: 2, duration: 8s, set: { run.diskSync: 9000, writes: 1 } }
     points:
       - { at: 1, value: 9.4, readOffPlot: false, theory: 10, run: { replicas: 1 } }
   - name: "write"
     measure: { kind: latency, of: response, statistic: mean, over: mean }
-    run: { durability: fsync, rate: 2, duration: 8s, set: { diskSync: 9000, writes: 1, epsilon: 4ms } }
+    run: { durability: fsync, rate: 2, duration: 8s, set: { run.diskSync: 9000, writes: 1, run.epsilon: 4ms } }
     points:
       - { at: 1, value: 14.4, readOffPlot: false, theory: 10, run: { replicas: 1 } }
       - { at: 3, value: 13.9, readOffPlot: false, theory: 11, run: { replicas: 3 } }
       - { at: 5, value: 14.4, readOffPlot: false, theory: 11, run: { replicas: 5 } }
   - name: "read-only transaction"
     measure: { kind: latency, of: read, statistic: mean, over: mean }
-    run: { read-by: lease, rate: 500, set: { writes: 0, epsilon: 4ms } }
+    run: { read-by: lease, rate: 500, set: { writes: 0, run.epsilon: 4ms } }
     points:
       - { at: 1, value: 1.4, readOffPlot: false, theory: 1, run: { replicas: 1 } }
       - { at: 3, value: 1.3, readOffPlot: false, theory: 1, run: { replicas: 3 } }
       - { at: 5, value: 1.4, readOffPlot: false, theory: 1, run: { replicas: 5 } }
   - name: "snapshot read"
     measure: { kind: latency, of: read, statistic: mean, over: mean }
-    run: { read-by: snapshot, set: { writes: 0, epsilon: 4ms, staleness: 1s } }
+    run: { read-by: snapshot, set: { writes: 0, run.epsilon: 4ms, run.staleness: 1s } }
     points:
       - { at: 1, value: 1.3, readOffPlot: false, theory: 1, run: { replicas: 1 } }
       - { at: 3, value: 1.2, readOffPlot: false, theory: 1, run: { replicas: 3 } }

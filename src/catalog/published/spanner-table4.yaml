@@ -24,7 +24,7 @@ run:
   rate: 10
   warmup: 500ms
   duration: 500ms
-  set: { arrivals: fixed, diskSync: 9000, ask: leader, epsilon: 4ms, keys: 1000000000, operations: 1, readOnly: 0, reads: 0, crossGroup: 1 }
+  set: { run.arrivals: fixed, run.diskSync: 9000, run.ask: leader, run.epsilon: 4ms, keys: 1000000000, operations: 1, readOnly: 0, reads: 0, crossGroup: 1 }
 series:
   - name: "write"
     measure: { kind: latency, of: response, statistic: mean, over: mean }

@@ -14,7 +14,7 @@ tolerance: { share: 0.05, why: "a day's drift of wide-area round trips; processi
 unit: ms
 x: conflict rate
 y: mean response latency
-run: { topology: fantoch-aws-5-2021-02-13, clients: 32, warmup: 2s, duration: 10s, set: { batch: 1, valueBytes: 4096 } }
+run: { topology: fantoch-aws-5-2021-02-13, clients: 32, warmup: 2s, duration: 10s, set: { run.batch: 1, valueBytes: 4096 } }
 series:
   - name: "Tempo f=1"
     measure: { kind: latency, of: response, statistic: mean, over: mean }

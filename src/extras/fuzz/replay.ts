@@ -34,6 +34,7 @@ export const replayOf = (
   if (machine !== undefined) words.push(`--machine ${quoted(machine)}`);
   if (workload !== "mixed") words.push(`--workload ${quoted(workload)}`);
   for (const setting of set) words.push(`--set ${quoted(setting)}`);
-  if (limits.transactions === "all" && !parseSettings(set).has("transactions")) words.push("--set transactions=on");
+  if (limits.transactions === "all" && !parseSettings(set).has("run.transactions"))
+    words.push("--set run.transactions=on");
   return words.join(" ");
 };

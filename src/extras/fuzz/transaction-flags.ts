@@ -6,6 +6,7 @@ import type { CaseLimits } from "./case.ts";
 import { maxDrawnPartitions } from "./transactions.ts";
 import type { Plan } from "../../bench/plan/planned.ts";
 import { loadWorkload } from "../../hosts/plugins/modules.ts";
+import { harnessSettings } from "../../bench/plan/precedence.ts";
 import { parseSettings } from "../../sdk/core/setting.ts";
 
 interface Flags {
@@ -17,7 +18,7 @@ interface Flags {
 /** `plan` is that of one group, and `flags.partitions` is valid. May throw a `UsageError`. */
 export const transactionLimitsOf = async (flags: Flags, plan: Plan, protocol: Protocol): Promise<CaseLimits> => {
   const { transactions, readBy, harness } = plan;
-  const typed = parseSettings(flags.set);
+  const typed = harnessSettings(parseSettings(flags.set), plan.protocols, plan.workload);
   const workload = await loadWorkload(plan.workload.url);
   // This throws if the workload has too few keys for the most partitions that a run may have.
   workload.splits?.(Number(flags.partitions ?? maxDrawnPartitions), plan.workload.options);

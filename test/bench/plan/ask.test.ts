@@ -44,7 +44,7 @@ test("a replay has its own ask, and the leader that was placed for another", asy
 });
 
 test("a plan loses the ask of a protocol that the command line has left out", async () => {
-  const [a, b] = await loadProtocols(namedProtocols(["a=raft,b=raft"], "."), [], ".");
+  const [a, b] = await loadProtocols(namedProtocols(["a=raft,b=raft"]), [], ".");
   expect(withoutSettingsOf([a], [b], ["a.ask=leader", "b.ask=leader"])).toEqual(["b.ask=leader"]);
 });
 

@@ -9,6 +9,8 @@ import { costsOf, type CostFile } from "../../../bench/plan/cost-file.ts";
 import { planOf } from "../../../bench/plan/plan.ts";
 import type { Plan } from "../../../bench/plan/planned.ts";
 import { isSetIn, type RunFlags } from "../../../bench/plan/flags.ts";
+import { harnessName } from "../../../bench/plan/precedence.ts";
+import { harnessOptionsIn } from "../../../bench/plan/unused-options.ts";
 import type { RunResult } from "../../../bench/result/result.ts";
 import { fitCosts, significant, type Fit, type Fitted, type Sample } from "./fit.ts";
 import { settingName } from "../../../sdk/core/setting.ts";
@@ -72,15 +74,18 @@ export const planCalibration = async (
   const hasOwnCores = replicaCpu !== undefined;
   const isOpen = (setting: string): boolean => {
     const name = settingName(setting);
+    if (name in harness) return !harnessOptionsIn(plain[0]!.plan).includes(name);
     // A setting for one protocol leaves the loads of the others as they are.
     const forAll = flags.set.filter((given) => settingName(given) === name);
-    return (name in workload.options || name in harness) && !isSetIn({ ...flags, set: forAll }, name);
+    return name in workload.options && !isSetIn({ ...flags, set: forAll }, name);
   };
+  const withVariant = (set: readonly string[]): string[] => [
+    ...flags.set,
+    ...set.map((setting) => (settingName(setting) in harness ? `${harnessName}.${setting}` : setting)),
+  ];
   const optional = (hasOwnCores ? ownCoreVariants : variants).filter((set) => set.every(isOpen));
   const loads = clients.slice(-2);
-  const varied = optional.flatMap((set) =>
-    loads.map((count) => point(count, set.join(), { set: [...flags.set, ...set] })),
-  );
+  const varied = optional.flatMap((set) => loads.map((count) => point(count, set.join(), { set: withVariant(set) })));
   const volatile =
     flags.durability === "none" ? [] : loads.map((count) => point(count, "durability=none", { durability: "none" }));
   // A share is chosen for one size of cluster.
@@ -96,7 +101,7 @@ export const planCalibration = async (
   const repeat = String(Math.max(repeats, heldOutStarts));
   const heldOut = tests
     .filter(({ count }) => protocols.length > 1 && !clients.includes(count))
-    .map(({ count, set }) => point(count, set.join(), { set: [...flags.set, ...set], repeat }, true));
+    .map(({ count, set }) => point(count, set.join(), { set: withVariant(set), repeat }, true));
   return [...plain, ...(await Promise.all([...varied, ...wider, ...volatile, ...heldOut]))];
 };
 

@@ -4,7 +4,8 @@ import type { Plan } from "../../../bench/plan/planned.ts";
 import { metricNamed } from "../../../bench/result/metric.ts";
 import { constants } from "./constants.ts";
 import type { Latency } from "./row.ts";
-import { isSetIn } from "../../../bench/plan/flags.ts";
+import { harnessName } from "../../../bench/plan/precedence.ts";
+import { harnessOptionsIn } from "../../../bench/plan/unused-options.ts";
 
 const { samples, rounds, largestRatio, shortestMs, shortestInFailoverMs } = constants;
 
@@ -23,7 +24,7 @@ export function withLengthFor(plan: Plan, { bySite, write }: Latency, share: num
   const means = Object.values(bySite).map((ms) => Math.max(shortestMs, ms));
   const slowest = Math.max(...means);
   const fastest = Math.min(...means, plan.scenario ? fastestAfterLoss(plan) : Infinity);
-  const hasOwnPause = isSetIn(plan.typed, "think");
+  const hasOwnPause = harnessOptionsIn(plan).includes("think");
   const cycle = Math.max(slowest / largestRatio, (write ?? 0) / 100, plan.scenario ? shortestInFailoverMs : 0);
   // A pause would decide a bound on throughput or on a count.
   const needsLoad = plan.thresholds.some(({ metric }) => metricNamed(metric).unit !== "ms");
@@ -34,7 +35,7 @@ export function withLengthFor(plan: Plan, { bySite, write }: Latency, share: num
   const duration = Math.ceil(1.1 * share * Math.max(rounds, samples / plan.clientsPerSite) * round);
   // Even a read that takes no time needs a leader and its lease first, and the clients start within 100 ms.
   const warmup = Math.ceil(6 * Math.max(slowest, ...plan.topology!.rttMs.slice(0, plan.replicas).flat(), 25));
-  const set = pause === 0 ? plan.typed.set : [...plan.typed.set, `think=${pause}ms`];
+  const set = pause === 0 ? plan.typed.set : [...plan.typed.set, `${harnessName}.think=${pause}ms`];
   return {
     ...plan,
     typed: { ...plan.typed, duration: `${duration}ms`, warmup: `${warmup}ms`, set },
