@@ -67,9 +67,7 @@ describe("paxbench sweep", () => {
     });
     expect(runs[5]!.varied).toEqual({ conflict: 0.5, batch: 1 });
     expect(readdirSync(join(folder, "whole/plots"))).toContain("p99-by-conflict.png");
-    expect(readFileSync(join(folder, "whole/runs.csv"), "utf8").split("\n")[0]).toMatch(
-      /,write\.max,vary\.conflict,vary\.batch,/,
-    );
+    expect(readFileSync(join(folder, "whole/runs.csv"), "utf8").split("\n")[0]).toMatch(/,vary\.conflict,vary\.batch$/);
   });
 
   sampled(it, [

@@ -110,7 +110,7 @@ test("reads that took another path are counted", () => {
   expect(summary([run(0, { readBy: "log", readPaths: { log: 7 } })])).not.toContain("by path");
 });
 
-test("runs.csv has the caveats in every row, after all released columns", () => {
+test("runs.csv has the caveats in every row", () => {
   const [limited] = unequal({
     varied: { clients: 1 },
     readPaths: { log: 2, quorum: 8 },
@@ -120,9 +120,12 @@ test("runs.csv has the caveats in every row, after all released columns", () => 
     ],
   });
   const rows = parse<Record<string, string>>(csvOf([limited!], ["clients"]), { columns: true });
-  const columns = Object.keys(rows[0]!);
-  expect(columns[columns.indexOf("write.max") + 1]).toBe("vary.clients");
-  expect(rows[0]).toMatchObject({ "readPaths.log": "2", "readPaths.index": "0", "readPaths.quorum": "8" });
+  expect(rows[0]).toMatchObject({
+    "vary.clients": "1",
+    "readPaths.log": "2",
+    "readPaths.index": "0",
+    "readPaths.quorum": "8",
+  });
   const caveats = { toleratedFailures: "1", limit: "generator", nonDefault: "think=5 retry=9" };
   for (const row of rows) expect(row).toMatchObject({ ...caveats, simulated: "true", warnings: "generator machine" });
 });

@@ -13,7 +13,10 @@ const json = (path: string) => JSON.parse(readFileSync(new URL(path, import.meta
 const rowsOf = (lines: readonly string[] = []) =>
   parse(lines.join("\n"), { columns: (names) => names.map((name) => name !== "caveats" && name) });
 
-/** Releases wrote 0 into `runs.csv` for a latency without samples, and counted a site's late replies as completed. */
+/**
+ * Releases wrote 0 into `runs.csv` for a latency without samples, counted a site's late replies as completed, and had
+ * other words for the average over sites.
+ */
 const corrected = (row) => {
   const unmeasured = Object.keys(row).filter(
     (key) => row[`${/^(\w+)\.(?:mean|min|max|p\d+)$/.exec(key)?.[1]}.count`] === "0",
@@ -22,8 +25,37 @@ const corrected = (row) => {
   return {
     ...row,
     ...Object.fromEntries(unmeasured.map((key) => [key, ""])),
+    ...(row.measure && { measure: row.measure.replace("mean of sites", "averaged over sites") }),
     ...(row.site && row.completed && { completed }),
   };
+};
+
+/** The present names of columns. A release that wrote a column under two names has the same cells in both. */
+const successors = {
+  "commands/s": "throughputOpsPerSec",
+  "ops/s": "throughputOpsPerSec",
+  opsPerSec: "throughputOpsPerSec",
+  answered: "throughputOpsPerSec",
+  throughput: "throughputOpsPerSec",
+  "throughput.low": "throughputOpsPerSec.low",
+  "throughput.high": "throughputOpsPerSec.high",
+  "messages per command": "messages per operation",
+  "bytes per command": "bytes per operation",
+  "offered commands/s": "offered ops/s",
+  "recovered after": "first reply after healing",
+  "first reply after mending": "first reply after healing",
+  "exactly once": "exactlyOnce",
+  reads: "checks.reads",
+  leaders: "checks.leaders",
+};
+
+const successorIn = (file: string, column: string): string =>
+  successors[column] ?? (file.includes("/sites") ? column.replace(/ ops\/s$/, " throughputOpsPerSec") : column);
+
+/** Returns a row of today under the names that a released row has. `runs.csv` leaves out a column that is empty. */
+const asReleased = (file: string, row, released = {}) => {
+  const cellOf = (column: string) => row[successorIn(file, column)] ?? (file === "out/runs.csv" ? "" : undefined);
+  return Object.fromEntries(Object.keys(released).map((column) => [column, cellOf(column)]));
 };
 
 /** `compare` left single runs unclear where the report named a winner. It may now agree, in the direction of its ratio. */
@@ -39,13 +71,17 @@ describe.each(Object.keys(commands))("%s", (release) => {
     const today = await valuesOf(runCommand, release, words);
     expect(today).toMatchObject(JSON.parse(JSON.stringify(rest), withVerdictOfReport));
     for (const [file, lines] of Object.entries(tables)) {
-      const [before, after] = [rowsOf(lines).map(corrected), rowsOf(today.tables[file])];
+      const [before, after] = [
+        rowsOf(lines).map(corrected),
+        rowsOf(today.tables[file.replace("tables/runs.", "tables/measurements.")]),
+      ];
       // These tables grow by rows, where the others grow by columns.
       const isReleased = (row) =>
         file.endsWith("environment.csv")
           ? before.some(({ what }) => what === row.what)
           : !row.measure?.startsWith("mean latency");
-      expect.soft(after.filter(isReleased), file).toMatchObject(before);
+      const rows = after.filter(isReleased).map((row) => asReleased(file, row, before[0]));
+      expect.soft(rows, file).toEqual(before);
     }
   });
 });

@@ -322,5 +322,5 @@ test("a single series gets no sentence that repeats its cells, and a title names
   );
   const result = decidedBy("throughput", runs);
   expect(said(result)).toEqual([]);
-  expectTexts([answerOf(result).question, sectionsOf(sourceOf(result))[0].title], /phase-2 quorum/, /phase2Quorum/);
+  expectTexts([answerOf(result).question, sectionsOf(sourceOf(result))[0].title], /phase-2 quorum/, /phase-2 quorum/);
 });

@@ -2,22 +2,13 @@
 import { parse } from "csv-parse/sync";
 import { expect, it } from "vitest";
 import { toSvg } from "../../src/report/figures/draw.ts";
-import { csvOfTable, markdownOf } from "../../src/report/tables/table.ts";
+import { csvOfTable } from "../../src/report/tables/table.ts";
 import { conditionTable, runTable, verdictTable } from "../../src/report/tables/tables.ts";
 import { compareResults } from "../../src/bench/result/comparison.ts";
 import { exported, figuresOf, resultOf, run, sectionsOf, sourceOf } from "./fixture.ts";
 import { simulation } from "../support/kinds.ts";
 
 const sweepOf = (vary, runs) => sourceOf({ ...resultOf(...runs), sweep: { vary } });
-
-it("a renamed column has both names in CSV, and the new one in Markdown", () => {
-  const table = exported(runTable([run(0, { throughputOpsPerSec: 123 })]));
-  const [row] = parse(csvOfTable(table), { columns: true });
-  expect([row["ops/s"], row["commands/s"]]).toEqual(["123", "123"]);
-  expect(row["messages per command"]).toBe(row["messages per operation"]);
-  expect([row["bytes per operation"], row["bytes per command"]]).toEqual(["400", "400"]);
-  expect(markdownOf(table)).not.toMatch(/commands\/s|per command/);
-});
 
 it("CSV has the protocol's name beside each label, which depends on the other protocols", () => {
   const runs = [1, 2].flatMap((clients) =>

@@ -100,7 +100,7 @@ test("if one site wins every election, the report names it and ranks only the wa
   const elected = findings.map(({ text }) => text).filter((text) => /JP.*Omni-Paxos/.test(text));
   expect(elected).toHaveLength(1);
   expect(elected).toMatchSnapshot("elections");
-  const rows = figures.find(({ name }) => name === "stalls").spec.concat[0].data.values;
+  const rows = figures.find(({ name }) => name === "longestWait").spec.concat[0].data.values;
   expect(rows.map(({ repeats }) => repeats)).toContainEqual(omni.map(({ longestWaitMs }) => longestWaitMs));
 });
 

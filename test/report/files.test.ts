@@ -119,10 +119,10 @@ it("no line crosses a point whose latency is unknown", simulation, async () => {
   expect([await linesIn("p50"), await linesIn("p99"), await linesIn("latency-over-throughput")]).toEqual([1, 2, 3]);
 });
 
-it("only CSV has empty columns, and that of the fast path does not move those of protocols without one", () => {
+it("only CSV has empty columns, so that protocols with and without a fast path have the same header", () => {
   const [fast, plain] = [0, 1].map((id) => headersOf(sourceOf(resultOf(run(id)))).points);
-  expect(new Set(plain)).toEqual(new Set(fast));
-  expect([fast[11], plain[11]]).toEqual(["fast-path", "messages"]);
+  expect(plain).toEqual(fast);
+  expect(plain).toContain("fast-path");
   expect(markdownOf(tablesOf(sourceOf(resultOf(run(1))))[0])).not.toMatch(/fast|accident|write/);
 });
 
@@ -147,7 +147,7 @@ it("a p99 that one repeat lacks is in no table or figure, and they say why", sim
   expect([
     last["points-by-clients"].p99,
     last["sites-by-clients"]["Tokyo p99"],
-    last.runs["response p99, ms"],
+    last.measurements["response p99, ms"],
     last["open-loop"].p99,
   ]).toEqual(["", "", "", ""]);
   expect(compactTables(setting, "clients")[2].rows[0][3].text).toBe("unanswered");
@@ -211,11 +211,11 @@ it("every kind of figure is valid by Vega-Lite's schema", simulation, () => {
   const figures = [
     changed(sweepOf(2, { "read-by": ["log", "lease"], seed: [1, 2] }), rich),
     changed(sweepOf(2, { clients: [1, 2], seed: [1, 2] }), rich),
-    changed(sourceOf(resultOf(run(0))), partitioned),
+    changed(sourceOf(resultOf(run(0), run(1))), partitioned),
     sweepOf(2, { conflict: [0, 1], replicas: [3, 5] }),
   ].flatMap((source) => figuresOf(source));
   const kinds =
-    "paired-p50 stalls latency-by-site latency-by-operation latency-cdf throughput partition-throughput partition-latency messages latency-commit-execute latency-open-loop throughput-over-time read-cost-by-read-by p50-by-read-by p50-by-clients paired-p50-by-clients latency-over-throughput-by-clients latency-commit-execute-by-clients winners-by-conflict";
+    "paired-p50 longestStall latency-by-site latency-by-operation latency-cdf throughput partition-throughput partition-latency messages latency-commit-execute latency-open-loop throughput-over-time read-cost-by-read-by p50-by-read-by p50-by-clients paired-p50-by-clients latency-over-throughput-by-clients latency-commit-execute-by-clients winners-by-conflict";
   expect(kinds.split(" ").filter((kind) => !figures.some(({ name }) => name.split(",")[0] === kind))).toEqual([]);
   expect(figures.filter(({ spec }) => !isValidSpec(spec)).map(({ name }) => name)).toEqual([]);
 });

@@ -3,7 +3,6 @@ import { harnessOptions, timeUnits } from "../../src/bench/plan/harness-options.
 import { numericAxis } from "../../src/report/figures/value-axis.ts";
 import { valueNamed } from "../../src/report/series/spoken.ts";
 import { panelName, valueText } from "../../src/report/series/sweep-points.ts";
-import { withoutUnits } from "../../src/report/series/units.ts";
 import { differenceText } from "../../src/report/terminal/comparison-summary.ts";
 import { header } from "../../src/report/terminal/header.ts";
 import { run } from "./fixture.ts";
@@ -46,18 +45,13 @@ test.each([
   expect(header(changes.map((each) => run(0, each))).split("\n")).toContain(`non-default options: ${expected}`);
 });
 
-test("labels have the unit, except in JSON and CSV", () => {
+test("labels have the unit", () => {
   expect([valueText("jitter", 500), valueText("jitter", "1ms"), valueText("batch", 5)]).toEqual(["500 µs", "1ms", "5"]);
-  expect([panelName({ jitter: 15 }), panelName({ jitter: 15 }, true)]).toEqual(["jitter 15 µs", "jitter 15"]);
-  expect([panelName({ diskSync: 15 }), panelName({ diskSync: 15 }, true)]).toEqual([
-    "diskSync 0.015 ms",
-    "diskSync 15",
-  ]);
+  expect([panelName({ jitter: 15 }), panelName({ diskSync: 15 })]).toEqual(["jitter 15 µs", "diskSync 0.015 ms"]);
   expect(valueNamed("diskSync", 1000)).toBe("syncs of 1 ms");
   expect(numericAxis("diskSync", [100, 10_000], [])).toMatchObject({
     axis: { title: "time of a sync (ms), log scale", labelExpr: expect.stringContaining("datum.value / 1000") },
   });
-  expect(withoutUnits(panelName({ diskSync: 15, think: "1 ms" }))).toBe("diskSync 15, think 1 ms");
   expect(JSON.stringify(numericAxis("jitter", [0, 500], []))).toContain("jitter (µs)");
   expect([7, "7ms"].map((value) => valueNamed("epsilon", value).split(" of ")[1])).toEqual(["7 ms", "7ms"]);
   expect(differenceText({ name: "options.jitter", a: "0", b: "500" })).toBe("jitter is 0µs in A, 500µs in B");

@@ -1,16 +1,22 @@
-/** Chooses one failover of a sweep, and draws its throughput over time. */
-import type { TopLevelSpec } from "vega-lite";
+/** Chooses the point of a sweep whose throughput over time illustrates the answer. */
+import { isDeepStrictEqual } from "node:util";
 import type { RunResult } from "../../bench/result/result.ts";
 import { hadFailure } from "../findings/metrics.ts";
 import { at, type Point, pointsOf } from "../findings/points.ts";
 import { median } from "../../bench/result/interval.ts";
-import { withRuns } from "../series/excerpt.ts";
-import type { Setting } from "../series/setting.ts";
-import type { Medium } from "./medium.ts";
-import { throughputOverTime } from "./throughput-over-time.ts";
+import { without } from "../series/families.ts";
+import { withoutRefined } from "../series/plotted.ts";
+import { type Setting, suffix } from "../series/setting.ts";
 
-/** Each series takes a panel. */
-const mostSeries = 4;
+export interface Failover {
+  readonly includes: (run: RunResult) => boolean;
+  /** The point in words. */
+  readonly excerpt: string;
+  /** The end of the figure's name, which tells the point. */
+  readonly ending: string;
+  /** The case that has the same runs, and so needs no such figure of its own. */
+  readonly same: Setting | undefined;
+}
 
 const stallIn = (runs: readonly RunResult[]): number => median(runs.map(({ longestStallMs }) => longestStallMs));
 
@@ -19,23 +25,21 @@ const spanAt = ({ entries }: Point): number => {
   return Math.max(...stalls) - (stalls.length > 1 ? Math.min(...stalls) : 0);
 };
 
-/** Takes the point at which the series' stalls differ most, and the first run of each. Many series are thinned evenly. */
-export function oneFailover(key: string, setting: Setting, medium: Medium): TopLevelSpec | null {
-  const points = pointsOf(setting, key).filter(({ entries }) => entries.some(({ runs }) => runs.some(hadFailure)));
-  const [point] = points.toSorted((a, b) => spanAt(b) - spanAt(a));
+const valuesOf = ({ varied }: RunResult) => without(varied!, ["seed"]);
+
+/** Takes the point at which the series' stalls differ most. `cases` are the report's runs under the same conditions. */
+export function failoverIn(setting: Setting, key: string, cases: readonly Setting[]): Failover | null {
+  const [point] = pointsOf(withoutRefined(setting), key)
+    .filter(({ entries }) => entries.some(({ runs }) => runs.some(hadFailure)))
+    .toSorted((a, b) => spanAt(b) - spanAt(a));
   if (point === undefined) return null;
-  const sorted = point.entries.toSorted((a, b) => stallIn(a.runs) - stallIn(b.runs));
-  const count = Math.min(mostSeries, sorted.length);
-  const chosen = Array.from(
-    { length: count },
-    (_, i) => sorted[Math.round((i * (sorted.length - 1)) / (count - 1 || 1))]!,
-  );
-  const excerpts = [
-    `one run ${at(point)}`,
-    ...(count < sorted.length ? [`${count} of ${sorted.length} protocols`] : []),
-  ];
-  return throughputOverTime(
-    { ...withRuns(setting, (run) => chosen.some(({ runs }) => runs[0] === run)), excerpts },
-    medium,
-  );
+  const values = valuesOf(point.entries[0]!.runs[0]!);
+  // Each setting has copies of the runs, which share their measurements.
+  const own = new Set(setting.runs.filter((run) => isDeepStrictEqual(valuesOf(run), values)).map(({ sites }) => sites));
+  const includes = ({ sites }: RunResult): boolean => own.has(sites);
+  const same = cases.find(({ runs }) => runs.length === own.size && runs.every(includes));
+  const ending = suffix(same ?? { ...setting, apart: { ...setting.apart, ...values } });
+  // A case that also has the runs of another result keeps the figure of that name.
+  if (cases.some((one) => one !== same && suffix(one) === ending)) return null;
+  return { includes, excerpt: at(point), ending, same };
 }

@@ -81,13 +81,12 @@ function foldedSections(sections: readonly Section[], drawings: Drawings): Html 
 }
 
 const subjectNames: Readonly<Record<string, string>> = {
-  runs: "measurements",
   "open-loop": "offered load",
   nodes: "CPU use",
 };
 
 /** The row of a single run would repeat its section's table. */
-const isShown = ({ name, rows }: Table): boolean => rows.length > (name === "runs" ? 1 : 0);
+const isShown = ({ name, rows }: Table): boolean => rows.length > (name === "measurements" ? 1 : 0);
 
 function appendix(sources: readonly Source[], commands: readonly string[]): Html {
   const runs = allRuns(sources);

@@ -53,7 +53,7 @@ const rowOf = (result: RunResult) => {
 describe("a run", () => {
   test("without transactions has no counts", () => {
     expect(plain).not.toHaveProperty("transactions");
-    expect(rowOf(plain)["transactions.commits"]).toBe("");
+    expect(Object.keys(rowOf(plain))).not.toContain("transactions.commits");
     expect(summary([plain])).not.toContain("commits");
     expect(transactionTable([plain])).toBeNull();
   });

@@ -117,16 +117,16 @@ test("a protocol that stopped serving has no bar, and says so", () => {
 const shownOf = (source) => figuresOf(source).flatMap(({ name, isShown }) => (isShown ? name : []));
 
 test.each([
-  [1000, ["throughput-by-conflict"]],
-  [400, []],
-])("if %i of 1,000 offered ops/s are served, the page leaves out %j", (throughputOpsPerSec, names) => {
+  [1000, false],
+  [400, true],
+])("with %i of 1,000 offered ops/s served, throughput has a figure: %s", (throughputOpsPerSec, isDrawn) => {
   const { response } = run(0).latencyMs;
   const load = { rateOpsPerSec: 1000, offeredOpsPerSec: 1000, arrived: 10_000, dropped: 0, arrivals: "poisson" };
   const openLoop = { ...load, lateMs: response, coordinatedMs: response };
   const timeline = { windowMs: 1000, completed: Array.from({ length: 10 }, () => throughputOpsPerSec) };
   const source = sweep({ conflict: [0, 1] }, () => [run(0, { openLoop, timeline, throughputOpsPerSec })]);
-  expect(figuresOf(source).flatMap(({ name, isOnPage }) => (isOnPage ? [] : name))).toEqual(names);
-  expect(shownOf(source).includes("throughput-by-conflict")).toBe(names.length === 0);
+  expect(figuresOf(source).some(({ name }) => name === "throughput-by-conflict")).toBe(isDrawn);
+  expect(shownOf(source).includes("throughput-by-conflict")).toBe(isDrawn);
 });
 
 test("a single run does not show the charts that have one bar", () =>
