@@ -21,7 +21,7 @@ export const rampOf = (flags: RunFlags, { from, to, knee, thresholds }: RampFlag
   const simulated = flags.transport === "sim";
   if (simulated && flags.costs === undefined && !isSetIn(flags, "nicMbps")) {
     throw new UsageError(
-      "--transport sim: work takes no time there, and nothing saturates; allowed with --costs NAME|FILE or --set nicMbps=N",
+      "--transport sim: work takes no time there, and nothing saturates; allowed with --costs NAME|FILE or --set run.nicMbps=N",
     );
   }
   const first = numberIn("--from", from, 1, maxRate);

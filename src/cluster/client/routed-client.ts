@@ -67,10 +67,11 @@ export interface View {
 /** While a range moves, the wait before the next attempt doubles from the first of these times to the last. */
 const [firstBackoff, lastBackoff] = [5 * millisecond, 80 * millisecond];
 
-export const severalRanges = "a transaction has keys in several ranges; allowed with --set transactions=on";
+export const severalRanges = "a transaction has keys in several ranges; allowed with --set run.transactions=on";
 
 /** A scan on a shared cluster may read beyond the run's own keys. Only the clients of transactions can remove a lock there. */
-export const foreignLock = "a scan has met a lock of another run on this cluster; allowed with --set transactions=on";
+export const foreignLock =
+  "a scan has met a lock of another run on this cluster; allowed with --set run.transactions=on";
 
 export class RoutedClient extends Client {
   /** The range of the latest request. */

@@ -58,7 +58,7 @@ test("every output says who was spared, and that the tails under loss show timeo
   ]) {
     const text = output.replaceAll(/\s+/g, " ");
     expect(text).toMatch(/spared the step loss \(outside the protocol's model\).*?: protocol.[0A]/i);
-    expect(text).toMatch(/tail latencies show timeouts; --set packetLoss/);
+    expect(text).toMatch(/tail latencies show timeouts; --set run\.packetLoss/);
   }
   expect(compareResults(a, b).points[0].spared).toEqual([["loss"], []]);
   expect(verdictOn(standingOf(siteP50Measure, entries))).toMatchObject({ best: "protocol-1", flawed: "protocol-0" });

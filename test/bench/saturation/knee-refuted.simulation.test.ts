@@ -53,7 +53,7 @@ test("distant clients get the open requests that a rate needs, and the steps rem
 
 test("a limit that the user has set stays, and is not taken for the protocol's", async () => {
   const result = await ramped({ ...distant, set: ["outstanding=16"] }, 200);
-  const reason = /limit of 16 open requests \(--set outstanding\), and the protocol was not saturated/;
+  const reason = /limit of 16 open requests \(--set run\.outstanding\), and the protocol was not saturated/;
   expect(saturationSummary(result)).toMatch(reason);
   const row = kneeAnswer([sourceOf(result)]).cells[1].join(" ");
   expect(row).toMatch(reason);
