@@ -36,7 +36,7 @@ const scanPage = 10_000;
 /** Returns null for an empty line, a comment or a Markdown fence. May throw a `UsageError`. */
 export const parseLine = (line: string): LineCommand | null => {
   if (/^\s*(?:$|#|\/\/|```|~~~)/.test(line)) return null;
-  if (/[\0\ufffd]/.test(line)) throw new UsageError("is not text in UTF-8; allowed: UTF-8, or UTF-16 throughout");
+  if (/[\0\ufffd]/.test(line)) throw new UsageError("is not plain text in UTF-8; save it as UTF-8");
   const [typed = "", ...words] = line.trim().split(/\s+/);
   const verb = typed.toUpperCase() as Verb;
   if (!Object.hasOwn(parameters, verb))

@@ -21,7 +21,7 @@ export class ShortLines implements Iterable<string> {
   constructor(file: string, maxBytes: number) {
     this.#file = file;
     this.#maxBytes = maxBytes;
-    this.#lines = linesOf(file, (chunks) => this.#split(chunks));
+    this.#lines = linesOf(file, { apply: (chunks) => this.#split(chunks), numberOf: (line) => this.numberOf(line) });
   }
 
   *[Symbol.iterator](): Generator<string, void> {
