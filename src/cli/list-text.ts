@@ -8,7 +8,7 @@ const purposes = {
   sets: 'several protocols at once, as "paxbench list sets" shows (--protocol NAME)',
   external: "other systems to measure (--protocol NAME)",
   workloads: "what the clients request (--workload NAME)",
-  yardsticks: "simplified protocols to compare with (--protocol NAME)",
+  baselines: "simplified protocols to compare with (--protocol NAME)",
   topologies: "sites and the round trips between them (--topology NAME)",
   scenarios: "faults to inject during a run (--scenario NAME)",
   costs: "CPU costs for the simulator (--costs NAME)",
@@ -18,9 +18,6 @@ const purposes = {
 
 export type Kind = keyof typeof purposes;
 export const kinds = Object.keys(purposes) as Kind[];
-
-/** Scripts rely on the JSON key and the argument `yardsticks`, so only the heading differs. */
-export const headingOf = (kind: Kind): string => (kind === "yardsticks" ? "baselines" : kind);
 
 export interface Entry extends Asked {
   readonly name: string;
@@ -41,7 +38,7 @@ export const listText = (listing: Listing, isOverview: boolean, width: number): 
     const body = isOverview
       ? indented(entries.map(({ name }) => name).join(", "), 2, width)
       : described(entries, width);
-    return `${indented(`${headingOf(kind)}: ${purposes[kind]}`, 0, width)}\n${body}`;
+    return `${indented(`${kind}: ${purposes[kind]}`, 0, width)}\n${body}`;
   });
   const more = `"paxbench list plans" describes all plans, and likewise for each category.\n${optionsHint}`;
   return [...sections, ...(isOverview ? [indented(more, 0, width)] : [])].join("\n\n");

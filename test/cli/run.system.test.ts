@@ -253,11 +253,10 @@ describe("paxbench list", () => {
     expect(stdout).not.toContain("epaxos");
   });
 
-  it.each(["baselines", "yardsticks"])("%s has the heading baselines and the released key", async (word) => {
-    expect((await runCommand(["list", word], folder)).stdout).toMatch(/^baselines: .* {2}floor /s);
-    expect(Object.keys(JSON.parse((await runCommand(["list", word, "--json"], folder)).stdout))).toEqual([
-      "yardsticks",
-    ]);
+  it("has one name for the baselines, in the text and in JSON", async () => {
+    expect((await runCommand(["list", "baselines"], folder)).stdout).toMatch(/^baselines: .* {2}floor /s);
+    const { stdout } = await runCommand(["list", "baselines", "--json"], folder);
+    expect(Object.keys(JSON.parse(stdout))).toEqual(["baselines"]);
   });
 
   it("tells what there is, with options and defaults", async () => {

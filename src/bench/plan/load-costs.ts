@@ -31,7 +31,7 @@ const shape = fields({
   protocols: z.record(z.string(), costs, { error: "is not a mapping of protocols to costs" }).default({}),
   load: costs.default({}),
   checker: costs.optional(),
-  /** The released name of `checker`. Results and the files that `calibrate` writes still use it. */
+  /** The files that `calibrate` wrote up to 1.4.0 have this name for `checker`. */
   judge: costs.optional(),
   /** `calibrate` records here how it fitted the costs. */
   calibration: z.unknown().optional(),

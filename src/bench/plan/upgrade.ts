@@ -2,6 +2,7 @@
  * Updates stored plans, which may come from an earlier version of paxbench or of a plug-in, so that a sweep can resume.
  */
 import { UsageError } from "../../sdk/core/errors.ts";
+import { withoutAuto } from "../../cluster/engine/split.ts";
 import { formerValuesOf, parseOptions } from "../../sdk/core/option.ts";
 import { parseBoolean, parseNumber, spelled } from "../../sdk/core/spelling.ts";
 import {
@@ -45,13 +46,17 @@ export const upgraded = async (plan: Plan): Promise<Plan> => {
   return withPreload({
     ...laterFields,
     ...plan,
-    protocols: await Promise.all(plan.protocols.map((use) => upgradedProtocol(use, { ...plan, cluster }))),
+    protocols: await Promise.all(
+      plan.protocols.map((use) => upgradedProtocol(withCurrentSplit(use), { ...plan, cluster })),
+    ),
     workload: await upgradedWorkload(plan.workload),
-    // Version 0.6.0 stored `auto` as the default.
-    harness: harness.split === "auto" ? { ...harness, split: "always" } : harness,
+    harness: withCurrentSplit(harness),
     cluster,
   });
 };
+
+const withCurrentSplit = <T extends { readonly split?: string }>(stored: T): T =>
+  stored.split === undefined ? stored : { ...stored, split: withoutAuto(stored.split) };
 
 const upgradedProtocol = async (use: SubjectUse, { replicas, cluster }: Plan): Promise<SubjectUse> => {
   if (!isProtocol(use)) return use;

@@ -9,7 +9,7 @@ protocols:
   omnipaxos: { receive: 0.709, send: 0.736, request: 0.587, execute: 0.764 }
   raft: { receive: 0.973, send: 0.989, request: 0.288, execute: 0.568 }
 load: { turn: 149, read: 0, write: 0, byteIn: 0, byteOut: 0.00146, record: 0, sync: 0, receive: 1.83, send: 0, request: 0, execute: 0 }
-judge: { execute: 0.525 }
+checker: { execute: 0.525 }
 calibration:
   command: paxbench calibrate -p multipaxos,raft,omnipaxos,epaxos --replicas 5 --replica-cpu auto --conflict 0.02 --clients 1,8,128 --duration 800ms --set thrifty=true --set ask=leader --set epaxos.ask=nearest --test-repeat 2 --out src/catalog/costs/measured.yaml
   environment: { paxbench: 0.6.0, git: 8d3354482bf7-dirty, node: v24.21.0, cpu: Intel(R) Xeon(R) Processor @ 2.00GHz, cores: 2, load: 2.88, durability: none, machineCores: 2 }

@@ -16,7 +16,7 @@ import { gatewayCount, gatewayFaultTypes } from "./gateways/case.ts";
 import type { Mix } from "./mix.ts";
 import { maxFuzzedPartitions } from "./partitions.ts";
 import type { SteadyLoad } from "./steady.ts";
-import { fuzzedSplits } from "../../cluster/engine/split.ts";
+import { fuzzedSplits, withoutAuto } from "../../cluster/engine/split.ts";
 
 const count = z.number().min(0);
 const whole = count.int();
@@ -40,7 +40,7 @@ const conditions = fields({
    * is handed over decoded, as the service does, and is a command of its own.
    */
   batch: whole.min(1),
-  split: z.enum(fuzzedSplits),
+  split: z.preprocess(withoutAuto, z.enum(fuzzedSplits)),
   mix: allOf<Mix>({
     bytes: whole.max(mebibyte),
     keys: whole.min(1),

@@ -98,7 +98,7 @@ describe.each(["decoded", "encoded"] as const)("requests that arrive together, %
   });
 
   test.each([
-    [{ split: "auto", wholeBatches: true }, 16, 4, [1, 1]],
+    [{ split: "always", wholeBatches: true }, 16, 4, [1, 1]],
     [{ split: "always", wholeBatches: true }, 16, 4, [1, 1]],
     [{ split: "never", wholeBatches: true }, 3, 1, [2]],
     [{ split: "never", wholeBatches: true }, 3, 2, ["every key"]],

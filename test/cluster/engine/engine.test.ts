@@ -320,6 +320,7 @@ describe("the contract", () => {
 
   test.each([
     [(effects) => effects.commit(noop, 3), /^commit\(position, command\): position must be a number/],
+    [(effects) => effects.commit("3", noop), /^commit\(position, command\): position must be a number/],
     [(effects) => effects.commit(3), /^commit\(position, command\): command must be .* but is missing$/],
     [(effects) => effects.execute(noop.id), /^execute\(command\): command must be a whole command/],
     [(effects) => effects.reject(7), /^reject\(command\): command must be a whole command/],

@@ -65,7 +65,7 @@ export interface PuppetSettings {
   readonly replicas?: number;
   readonly incarnation?: number;
   readonly batch?: number;
-  readonly split?: "auto" | "always" | "never";
+  readonly split?: "always" | "never";
   /** Records are durable once appended. */
   readonly instant?: boolean;
   readonly commutative?: boolean;

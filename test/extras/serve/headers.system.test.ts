@@ -40,7 +40,7 @@ describe("preconditions", () => {
   const cases = [
     [{ "If-Match": "ETAG" }, 200, 200],
     [{ "If-Match": '"REVISION"' }, 200, 200],
-    [{ "If-Match": "REVISION" }, 200, 200],
+    [{ "If-Match": "REVISION" }, 412, 400],
     [{ "If-Match": "*" }, 200, 200],
     [{ "If-Match": '"a,b", , W/"1",ETAG' }, 200, 200],
     [{ "If-Match": '"99999", "x"' }, 412, 412],

@@ -49,6 +49,7 @@ test.each([
         .audit({}),
     /audit of next\(3\): TypeError/,
   ],
+  [() => workloadWith({ prepare() {} }).prepare({}), /prepare: its result must be { count, .* missing$/],
   [() => workloadWith({ prepare: () => [] }).prepare({}), /prepare: its result must be { count, .* an array$/],
   [
     () =>
@@ -60,8 +61,7 @@ test.each([
 ])("so does a mistake in create or prepare: %#", (work, message) => expect(refusalOf(work)).toMatch(message));
 
 test("a workload may have nothing to load, and may load as a client with a negative number", () => {
-  expect(workloadWith({ prepare() {} }).prepare({}).count).toBe(0);
-  expect(workloadWith({ prepare: () => ({ count: 0 }) }).prepare({}).count).toBe(0);
+  expect(workloadWith({ prepare: () => ({ count: 0, operation() {} }) }).prepare({}).count).toBe(0);
   expect(pooledValue(-1, 2, 8)).not.toEqual(pooledValue(1, 2, 8));
 });
 

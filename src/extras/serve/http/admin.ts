@@ -153,7 +153,7 @@ export const addAdmin = ({ api }: HttpServer, store: Store, controls: Controls, 
 /** This must be called before any route is added. */
 export const measureRequests = ({ api }: HttpServer, registry: Registry, changes: Changes): void => {
   const registers = [registry];
-  // The gauges nodejs_active_*_total have the suffix of a counter, but they are released, and dashboards use them.
+  // The gauges nodejs_active_*_total have the suffix of a counter, but dashboards know them by these names.
   collectDefaultMetrics({ register: registry });
   const gauge = (name: string, help: string, value: () => number): void => {
     const metric: Gauge = new Gauge({ name, help, registers, collect: () => metric.set(value()) });

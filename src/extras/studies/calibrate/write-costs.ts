@@ -2,7 +2,6 @@
 import { writeFileSync } from "node:fs";
 import { Document, isMap, visit } from "yaml";
 import { UsageError } from "../../../sdk/core/errors.ts";
-import type { CostFile } from "../../../bench/plan/cost-file.ts";
 import type { Environment } from "../../../bench/result/result.ts";
 import type { Calibrated } from "./calibration.ts";
 import { gapOf, type RatioComparison } from "./validation.ts";
@@ -18,8 +17,10 @@ export interface Provenance {
 /** Throws a `UsageError` if the file exists or cannot be written. */
 export const writeCosts = (path: string, { file, errors }: Calibrated, { ratios, ...how }: Provenance): void => {
   const gaps = ratios.map((each) => rounded(Math.abs(gapOf(each)))).sort((a, b) => a - b);
-  const content: CostFile & { readonly calibration: unknown } = {
-    ...file,
+  const { judge: checker, ...others } = file;
+  const content = {
+    ...others,
+    checker,
     calibration: {
       ...how,
       samples: errors.samples,

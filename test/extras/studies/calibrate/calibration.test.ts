@@ -136,6 +136,7 @@ test("costs of replicas, clients and checker come from what each did and the tim
   const ratios = [1.4, 2.2, 2].map((simulated) => ({ live: { ratio: 2 }, simulated }));
   writeCosts(path, calibrated, { command: "paxbench calibrate", environment, replicaCpu: 0.2, ratios });
   expect(loadCosts(path)).toEqual({ ...calibrated.file, calibrated: true, offBy: 0.3 });
+  expect(readFileSync(path, "utf8")).toContain("\nchecker: { execute: 0.2 }\n");
   expect(readFileSync(path, "utf8")).toMatch(
     /command: paxbench calibrate\n.*replicaCpu: 0.2\n.*ratiosOffBy: { median: 0.1, most: 0.3 }/s,
   );
