@@ -110,8 +110,11 @@ it.each([
   expect(/--warmup .*?\[default: (.*?)\]/.exec(text)![1]).toBe(value);
 });
 
-it("the help omits a flag that has no effect", async () => {
-  expect((await paxbench("calibrate", "--help")).stdout).not.toContain("--paired");
+it("calibrate refuses --paired, because its clusters always take turns", async () => {
+  expect(await paxbench("calibrate", "--paired")).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining("--paired"),
+  });
 });
 
 describe.each([60, 80, 120])("in %i columns", (width) => {
