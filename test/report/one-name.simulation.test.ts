@@ -68,7 +68,7 @@ describe.each(names)("%s", (name) => {
     const rows = parse(csvOf(read(name).runs, []), { columns: true });
     const empty = Object.keys(rows[0]).filter((column) => rows.every((row) => row[column] === ""));
     const promised = ["longestWaitMs", "limit", "warnings", "nonDefault", "connections", "threads"];
-    const isUnknownLatency = (column: string) => rows.some((row) => row[column.replace(/\.\w+$/, ".count")]);
+    const isUnknownLatency = (column: string) => rows.some((row) => row[column.replace(/\.\w+$/, ".count")] > 0);
     expect(empty.filter((column) => !promised.includes(column) && !isUnknownLatency(column))).toEqual([]);
     expect(Object.keys(rows[0])).toEqual(expect.arrayContaining([...promised, "commit.mean", "messagesPerCommand"]));
   });
