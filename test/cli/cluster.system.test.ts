@@ -133,7 +133,7 @@ describe.runIf(process.platform === "linux")("three replicas and two loads, with
     const { code, stdout, stderr } = await ended;
     expect(code).toBe(0);
     expectTexts(stderr.trimEnd().split("\n"), /^replica 2: /);
-    expect(stdout).toMatch(/raft: .*without replica 2/);
+    expect(stdout).toMatch(/checked without replica 2/);
     const [result] = resultOf("killed").runs;
     expect(result).toMatchObject({
       gone: [2],

@@ -26,7 +26,7 @@ it.each(commands)("%s --no-report writes the data and no report", async (command
   const words = `${command} ${short}${more} --no-report --out ${command}`;
   const { code, stdout, stderr } = await runCommand(words.split(" "), folder);
   expect([code, stderr]).toEqual([0, ""]);
-  expect(stdout).toContain(`results in ${command}: result.json, runs.csv, histograms/`);
+  expect(stdout).toContain(`result: ${command}/result.json`);
   expect(existsSync(join(folder, command, "result.json"))).toBe(true);
   expect(reportIn(command)).toEqual([]);
 });

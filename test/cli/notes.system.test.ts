@@ -16,7 +16,7 @@ test("every output names the missing slow path, moving clients and the site that
     `sweep ${quick} --topology epaxos5-aws-2020 --sites CA+VA+OR,CA+OR+JP --conflict 0.3 --threshold response.p50<75ms --out moved`,
   );
   expect(code).toBe(0);
-  expect(stdout).toContain("pooled response p50");
+  expect(stdout).toContain("Mean latency (averaged over sites)");
   await paxbench("report moved --out later");
   for (const text of [
     stdout,

@@ -15,7 +15,7 @@ describe("paxbench reproduce", () => {
   it("lists what there is", async () => {
     const { code, stdout } = await paxbench("");
     expect(code).toBe(0);
-    expect(stdout).toMatch(/^epaxos-fig4-3 +EPaxos, SOSP 2013, Fig\. 4: /m);
+    expect(stdout).toMatch(/^ {2}epaxos-fig4-3 +EPaxos, SOSP 2013, Fig\. 4: /m);
   });
 
   it("shows paper, closed form, ours and the difference, and leaves them with the figure", async () => {

@@ -95,12 +95,12 @@ describe.skipIf(process.platform !== "linux")("a program that is taken for etcd"
     // A shared terminal does not have this PATH.
     const terminal = new Terminal(shortRunOptions);
     onTestFinished(() => terminal.close());
-    const words = "run -p etcd --replicas 1 --clients 1 --warmup 0s --duration 200ms --out own";
+    const words = "run -p etcd --replicas 1 --clients 1 --warmup 0s --duration 200ms --out own --verbose";
     const { code, stdout, stderr } = await terminal.run(words.split(" "), folder, { replies: 1 });
     expect([code, stderr]).toEqual([0, ""]);
     expect(stdout).toMatch(/^etcd 3\.4\.99 \(external, fsync\) .*only from its clients$/m);
     expect(stdout).toMatch(
-      /^etcd \(external\) +[\d,.]+ +[\d.]+ ms +[\d.]+ ms +– +– +– +[\d.]+ % +– +–( +(load generator|–))?$/m,
+      /^etcd \(external\) +[\d,.]+ +[\d.]+ ms +[\d.]+ ms +– +– +– +[\d.]+ % +– +–( +(limited by the load generator|–))?$/m,
     );
     expect(readFileSync(join(folder, "own/report.html"), "utf8")).toContain("etcd 3.4.99 (external, fsync)");
     expect([members(), readdirSync(join(folder, "own")).includes("cluster")]).toEqual([[], false]);

@@ -26,7 +26,7 @@ sampled(
   (_, index) => index < 2,
 )("%s", async (transport, durability, note) => {
   const folder = folderWith({ "steps.yaml": scenario });
-  const flags = `-p raft --transport ${transport} --durability ${durability} --scenario steps.yaml --out out --no-report`;
+  const flags = `-p raft --transport ${transport} --durability ${durability} --scenario steps.yaml --out out --no-report --verbose`;
   const load =
     "--warmup 200ms --duration 500ms --clients 1 --set think=10 --set electionTimeout=60000 --set requestTimeout=60000";
   // A leader takes no requests during a transfer, so most of these replies come from its successor.

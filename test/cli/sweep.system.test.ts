@@ -52,7 +52,7 @@ describe("paxbench sweep", () => {
   it("runs and draws all points", () => {
     expect(whole.code).toBe(0);
     expect(whole.stderr).toBe("");
-    expect(whole.stdout).toMatch(/^0\.5 +64 +epaxos +[\d.]+ \[/m);
+    expect(whole.stdout).toMatch(/^Who has the lowest mean latency/);
     const {
       incomplete,
       sweep: varied,
@@ -65,6 +65,9 @@ describe("paxbench sweep", () => {
         { key: "batch", values: [1, 64] },
       ],
     });
+    expect(
+      runs.filter((run) => run.varied.conflict === 0.5 && run.varied.batch === 64 && run.protocol === "epaxos"),
+    ).toMatchObject([0, 1].map((repeat) => ({ repeat, throughputOpsPerSec: expect.any(Number) })));
     expect(runs[5]!.varied).toEqual({ conflict: 0.5, batch: 1 });
     expect(readdirSync(join(folder, "whole/plots"))).toContain("p99-by-conflict.png");
     expect(readFileSync(join(folder, "whole/runs.csv"), "utf8").split("\n")[0]).toMatch(/,vary\.conflict,vary\.batch$/);
@@ -82,7 +85,7 @@ describe("paxbench sweep", () => {
     expect(resumed.code).toBe(0);
     expect(resumed.stderr).toMatch(/\d+ of 24 runs/);
     expect(contentOf(out)).toEqual(contentOf("whole"));
-    expect(resumed.stdout.replace(`results in ${out}`, "results in whole")).toBe(whole.stdout);
+    expect(resumed.stdout.replace(`report: ${out}/`, "report: whole/")).toBe(whole.stdout);
   });
 
   it("refuses what it cannot go on with", async () => {
@@ -114,7 +117,7 @@ describe("paxbench sweep", () => {
     expect((await paxbench(`${mine} --no-report`)).code).toBe(0);
     for (const run of [1, 2]) rmSync(join(folder, `edited/runs/${run}.json`));
     appendFileSync(join(folder, "mine/log.ts"), "// changed\n");
-    const again = await paxbench(mine);
+    const again = await paxbench(`${mine} --verbose`);
     expect(again.code).toBe(0);
     expectTexts(again.stderr.trimEnd().split("\n"), /1 of 3/, /warning: .*saturate/);
     const { runs } = JSON.parse(readFileSync(join(folder, "edited/result.json"), "utf8")) as ResultFile;

@@ -112,17 +112,17 @@ const usual = {
 const bundled = { module: "esnext", moduleResolution: "bundler", target: "es2022", skipLibCheck: false };
 
 const commands = [
-  ["list", /^ {2}raft /m],
+  ["list protocols", /^ {2}raft /m],
   ["fuzz -p raft --seeds 1 --mode time --commands 5", /no violation found/],
   [
     "run -p ../node_modules/paxbench/docs/examples/synod.ts --transport sim --duration 100ms --warmup 0s --clients 1 --no-report",
-    /^synod +\d/m,
+    /^Synod.*^ {2}throughput +\d/ms,
   ],
   ["test -p raft --only codec", /all 2 cases passed/],
   ["run -p raft,./synod.ts --replicas 1 --duration 100ms --warmup 0s --clients 1 --no-report", /^synod +\d/m],
   [
     "run -p ./synod.ts --transport tcp --replicas 1 --duration 100ms --warmup 0s --clients 1 --no-report",
-    /^synod +\d/m,
+    /^Synod.*^ {2}throughput +\d/ms,
   ],
 ] as const;
 it.each(commands)("%s", async (words, output) => {

@@ -24,7 +24,8 @@ export const waitingFor = (options: CommandOptions): string =>
   `--import=${import.meta.resolve("./late-windows-preload.ts")}?options=${encodeURIComponent(JSON.stringify(options))}`;
 
 /** This option of Node makes a command show its progress, as if stderr were a terminal. */
-export const showingProgress = "--import=data:text/javascript,process.stderr.isTTY=true";
+export const showingProgress =
+  "--import=data:text/javascript,Object.assign(process.stderr, { isTTY: true, getWindowSize: () => [80, 24] })";
 
 /** Runs this Node on `args` in the folder `cwd`. `interrupt`: Ctrl-C after so many ms, or once it answers true. */
 export const runNode = async (

@@ -46,7 +46,7 @@ test("a store that loses writes is detected, and errors and remaining keys are r
   );
   const { code, stdout } = await run(
     bad.replace("store.clear()", "store.none()"),
-    "--set reads=0.5 --conflict 1 --history",
+    "--set reads=0.5 --conflict 1 --history --verbose",
   );
   expect(code).toBe(1);
   expect(stdout).toMatch(/✗ checks failed: linearizable/);
