@@ -8,7 +8,7 @@ import { environmentNow } from "../result/environment.ts";
 import type { RunResult, Varied } from "../result/result.ts";
 import { withScaledTimers } from "./overrides.ts";
 import type { SweepPlan, SweepPoint } from "./plan.ts";
-import { flagKeys, variedFlags } from "./vary.ts";
+import { resultKeyOf, variedFlags } from "./vary.ts";
 import { settingName } from "../../sdk/core/setting.ts";
 
 /**
@@ -23,17 +23,11 @@ export const planPoints = async (
 ): Promise<SweepPoint[]> => {
   const models = points.filter(({ varied }) => varied[key] === points[0]!.varied[key]);
   const panelOf = (varied: Varied): string => JSON.stringify({ ...varied, [key]: null, seed: null });
-  // A plug-in's option that has the name of the varied flag is the same at all points.
-  const settings = points.map(({ plan }) => plan.typed.set.findLast((setting) => settingName(setting) === key));
-  const isFlag = flagKeys.includes(key) && new Set(settings).size === 1;
   const planned: SweepPoint[] = [];
   for (const point of wanted) {
     const value = point[key]!;
     for (const model of models.filter(({ varied }) => panelOf(varied) === panelOf(point))) {
-      const plan = await planIfValid(
-        withScaledTimers(movedTo(model.plan.typed, key, String(value), isFlag), timers),
-        cwd,
-      );
+      const plan = await planIfValid(withScaledTimers(movedTo(model.plan.typed, key, String(value)), timers), cwd);
       if (plan !== null) planned.push({ varied: { ...model.varied, [key]: value }, plan });
     }
   }
@@ -62,9 +56,9 @@ export const whatChanged = async (
   return null;
 };
 
-const movedTo = (flags: RunFlags, key: string, text: string, isFlag: boolean): RunFlags => {
-  const index = flags.set.findLastIndex((setting) => settingName(setting) === key);
-  if (index >= 0 && !isFlag) return { ...flags, set: flags.set.with(index, `${key}=${text}`) };
+const movedTo = (flags: RunFlags, key: string, text: string): RunFlags => {
+  const index = flags.set.findLastIndex((setting) => resultKeyOf(settingName(setting)) === key);
+  if (index >= 0) return { ...flags, set: flags.set.with(index, `${settingName(flags.set[index]!)}=${text}`) };
   return variedFlags.some((flag) => flag === key) ? { ...flags, [key]: text } : flags;
 };
 

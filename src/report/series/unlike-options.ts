@@ -1,6 +1,7 @@
 /** Points out options of the same name that have different values in different protocols. */
 import type { RunResult } from "../../bench/result/result.ts";
 import { detectionTimesOf } from "../../bench/result/failure-detection.ts";
+import { harnessName } from "../../bench/plan/precedence.ts";
 import { distinct } from "../../sdk/core/lists.ts";
 import { withoutOwner } from "../../sdk/core/setting.ts";
 
@@ -33,8 +34,9 @@ export function unlikeOptionsIn(runs: readonly RunResult[], withEvened = false):
         runs.filter(({ options }) => Object.hasOwn(options, name)),
         ({ protocol }) => protocol,
       );
+      // A protocol's option that has a name of the harness does not compare with the harness' value in other runs.
       const settings = [...having.values()].map((own) => {
-        const values = distinct(own.map(({ options }) => options[name]));
+        const values = distinct(own.map(({ options }) => options[`${harnessName}.${name}`] ?? options[name]));
         return {
           title: own[0]!.title,
           setting: `${name}=${values.join(" or ")}`,
