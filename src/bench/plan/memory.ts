@@ -22,8 +22,8 @@ const holdersOf = ({ cluster, protocols, replicas, spares }: Plan): number =>
   cluster !== null || protocols.every(endpointsOf) ? 0 : replicas + spares;
 
 const memoryOfRecords = (plan: Plan): number => {
-  const { preload: { keys, bytes } = { keys: 0, bytes: 0 }, scenario, costs, durability, protocols } = plan;
-  const hasJournalsOrSnapshots = scenario !== null || costs !== null || durability !== "none";
+  const { preload: { keys, bytes } = { keys: 0, bytes: 0 }, scenario, durability, protocols } = plan;
+  const hasJournalsOrSnapshots = scenario !== null || durability !== "none";
   const hasCheckpoints = protocols.some(({ byzantine }) => byzantine);
   // Each copy exists twice while it moves to a larger buffer.
   const copies = 2 * (1 + Number(hasJournalsOrSnapshots) + Number(hasCheckpoints));

@@ -50,6 +50,8 @@ export class SimulatedFaults implements Actor, FaultHost, GroupStepsHost, MovesH
   /** When the pause of each paused node ends. */
   readonly #paused = new Map<NodeId, Micros>();
   #repeatsOrders = false;
+  /** The scenario's restarts that are still to come. */
+  readonly #restarts: Extract<Fault, { type: "restart" }>[];
 
   constructor(world: World) {
     this.#world = world;
@@ -64,6 +66,7 @@ export class SimulatedFaults implements Actor, FaultHost, GroupStepsHost, MovesH
         }),
     );
     this.moves = new Moves(this);
+    this.#restarts = (scenario?.steps ?? []).flatMap(({ fault }) => (fault.type === "restart" ? [fault] : []));
     this.#random = createRandom(seed, "faults");
     this.#injector = new Injector(this, capabilitiesOf(protocol).excludes);
   }
@@ -124,6 +127,23 @@ export class SimulatedFaults implements Actor, FaultHost, GroupStepsHost, MovesH
 
   handle(_kind: number, _a: number, _b: number, payload: unknown): void {
     this.#injector.inject(payload as Fault);
+    const done = this.#restarts.findIndex((restart) => restart === payload);
+    if (done < 0) return;
+    this.#restarts.splice(done, 1);
+    this.dropUnreadJournals();
+  }
+
+  /** Only a restart reads a journal, and the bytes of large values would soon fill the memory. */
+  dropUnreadJournals(): void {
+    const { nodes, settings, hooks, layout } = this.#world;
+    // These restart replicas without a step.
+    if (settings.interruption !== undefined || hooks.arriving !== undefined) return;
+    for (const { id, replicas } of nodes) {
+      // With partitions, a replica's number is not that of its node.
+      if (this.#restarts.some(({ replica }) => replica === id || replica === "all" || layout.manager !== null))
+        continue;
+      for (const { journal } of replicas) journal.dropBytes();
+    }
   }
 
   /** Heals what the scenario has left broken, because the load is over. */

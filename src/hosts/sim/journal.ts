@@ -10,8 +10,8 @@ import { Writer } from "../../sdk/core/bytes.ts";
 export type LostWithPower = "unsynced" | "life" | "journal";
 
 export class Journal {
-  /** All records lie end to end, because an object for each would be most of a long run's memory. */
-  #bytes = new Writer();
+  /** All records lie end to end, because an object for each would be most of a long run's memory. It is null after `dropBytes`. */
+  #bytes: Writer | null = new Writer();
   #ends: number[] = [];
   #durable = 0;
   /** The records that the last start or compaction has synced, if nothing else syncs. */
@@ -29,7 +29,7 @@ export class Journal {
 
   /** The durable records, as views of the journal's bytes. */
   get records(): Uint8Array[] {
-    return this.#ends.slice(0, this.#durable).map((end, i) => this.#bytes.bytes.subarray(this.#ends[i - 1] ?? 0, end));
+    return this.#ends.slice(0, this.#durable).map((end, i) => this.#bytes!.bytes.subarray(this.#ends[i - 1] ?? 0, end));
   }
 
   get durable(): number {
@@ -52,7 +52,7 @@ export class Journal {
   }
 
   get byteLength(): number {
-    return this.#bytes.length;
+    return this.#ends.at(-1) ?? 0;
   }
 
   /** The offset of the first record that cannot be read, or null if all can. */
@@ -62,8 +62,13 @@ export class Journal {
 
   /** Appends a copy of the first `length` bytes as one record. */
   append(bytes: Uint8Array, length = bytes.length): void {
-    this.#bytes.raw(bytes, length);
-    this.#ends.push(this.#bytes.length);
+    this.#bytes?.raw(bytes, length);
+    this.#ends.push(this.byteLength + length);
+  }
+
+  /** From here on the journal keeps only the lengths of its records, so nothing may start on them. */
+  dropBytes(): void {
+    this.#bytes = null;
   }
 
   /** Makes up to `records` more records durable. */
@@ -82,7 +87,7 @@ export class Journal {
   crash(lost = this.unsynced): void {
     this.#ends.length -= lost;
     this.#durable = this.#ends.length;
-    this.#bytes.length = this.#ends.at(-1) ?? 0;
+    if (this.#bytes !== null) this.#bytes.length = this.byteLength;
     this.#rewrite = null;
   }
 
@@ -110,10 +115,13 @@ export class Journal {
     if (this.#rewrite === null || this.#durable < this.#rewrite.of) return;
     const { records, of } = this.#rewrite;
     this.#rewrite = null;
-    const [{ bytes }, ends] = [this.#bytes, this.#ends];
+    const [bytes, ends] = [this.#bytes?.bytes ?? new Uint8Array(), this.#ends];
     this.#refill(records);
     const added = this.#ends.length - of;
-    for (let i = of; i < ends.length; i++) this.append(bytes.subarray(ends[i - 1] ?? 0, ends[i]));
+    for (let i = of; i < ends.length; i++) {
+      const start = ends[i - 1] ?? 0;
+      this.append(bytes.subarray(start), ends[i]! - start);
+    }
     this.#durable += added;
     this.#offset += added;
     // A live replica syncs the new file before it renames it.
@@ -121,7 +129,7 @@ export class Journal {
   }
 
   #refill(records: Iterable<Uint8Array>): void {
-    this.#bytes = new Writer(); // The protocol may still hold views of the old records.
+    this.#bytes &&= new Writer(); // The protocol may still hold views of the old records.
     this.#ends = [];
     for (const record of records) this.append(record);
   }

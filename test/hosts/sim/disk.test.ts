@@ -26,6 +26,23 @@ test("an instant disk has what was appended, and a crash takes nothing", () => {
   expect(numbersOf(journal)).toEqual([1]);
 });
 
+test("a journal without its bytes counts what a whole one does, also through a compaction and a crash", () => {
+  const [whole, dropped] = [setUp(5), setUp(5)];
+  dropped.journal.dropBytes();
+  for (const { disk, journal, append, crash } of [whole, dropped]) {
+    append(1);
+    disk.beginSync();
+    journal.rewrite([Uint8Array.of(7, 7, 7), record(8)]);
+    disk.append(journal, Uint8Array.of(2, 2));
+    disk.endSync();
+    append(3);
+    expect([journal.durable, journal.unsynced, journal.byteLength]).toEqual([2, 2, 7]);
+    crash(1);
+    expect([journal.durable, journal.byteLength]).toEqual([3, 6]);
+  }
+  expect(numbersOf(whole.journal)).toEqual([7, 8, 2]);
+});
+
 describe("a disk that takes its time", () => {
   test("makes durable what was appended before the sync began; the rest waits for the next one", () => {
     const { disk, journal, append } = setUp(5);
