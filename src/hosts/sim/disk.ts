@@ -3,7 +3,7 @@ import type { Micros } from "../../sdk/core/ids.ts";
 import { Journal, type LostWithPower } from "./journal.ts";
 
 export class Disk {
-  /** How long a sync takes. With 0, a record is durable as soon as it is appended. */
+  /** How long a sync takes on average. With 0, a record is durable as soon as it is appended. */
   sync: Micros;
   /** If this is set, it is called instead of the end of the next sync, and even an instant disk has such a sync. */
   beforeSync: (() => void) | null = null;
@@ -40,10 +40,10 @@ export class Disk {
     return this.#syncing === null && this.#journals.some(hasUnsynced);
   }
 
-  beginSync(): void {
+  beginSync(time = this.sync): void {
     this.#syncing = this.#journals.map(({ unsynced }) => unsynced);
     this.time.syncs++;
-    this.time.busy += this.sync;
+    this.time.busy += time;
   }
 
   /** Records that were appended during the sync wait for the next one. */

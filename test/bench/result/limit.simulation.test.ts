@@ -63,7 +63,7 @@ test.each([
 test("a run that waits for syncs yields to a faster disk", async () => {
   const run = await measured({ durability: "fsync", set: ["diskSync=5000"] }, 4);
   expect(run.limit?.by).toBe("disk");
-  expect(run.disks?.[0]).toMatchObject({ busy: 1, syncMs: 5 });
+  expect(run.disks?.[0]).toMatchObject({ busy: expect.closeTo(1, 1), syncMs: expect.closeTo(5, 0.5) });
   expect(gain(run, await measured({ durability: "fsync", set: ["diskSync=2500"] }, 4))).toBeGreaterThan(1.5);
 });
 

@@ -79,7 +79,8 @@ test.each([undefined, "measured"])("the wait for an earlier sync is a step of it
   const { requests } = await explained({ topology: "lan", durability: "fsync", set: ["diskSync=75ms"], costs });
   const steps = requests.flatMap((request) => ofKind(request, "disk"));
   const longest = (name) => Math.max(...steps.filter((step) => step.name === name).map(({ ms }) => ms));
-  expect([longest("queue"), longest("sync")]).toEqual([expect.closeTo(75, -0.5), 75]);
+  // A sync varies by up to a fifth.
+  for (const name of ["queue", "sync"]) expect(Math.abs(longest(name) - 75)).toBeLessThanOrEqual(15);
 });
 
 /** Returns the file of three sites that are 20 ms apart, with links of 1 Mbit/s. */

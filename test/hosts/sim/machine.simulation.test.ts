@@ -96,6 +96,16 @@ describe("network cards", () => {
   });
 });
 
+test("the seed does not choose the latency on busy disks, which exact syncs would move by a third", async () => {
+  const flags = { protocol: ["epaxos"], topology: "even-1ms", replicas: "3", durability: "fsync", duration: "1s" };
+  const means: number[] = [];
+  for (const seed of "123456") {
+    const { latencyMs } = await resultOf({ ...flags, seed, warmup: "200ms", set: ["diskSync=5ms"] });
+    means.push(latencyMs.response.mean);
+  }
+  expect(Math.max(...means) / Math.min(...means)).toBeLessThan(1.05);
+});
+
 const inSyncs = ({ latencyMs }) => latencyMs.response.mean / 20;
 
 describe("syncs that block", () => {
