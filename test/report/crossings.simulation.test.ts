@@ -14,7 +14,7 @@ const siteMean = (which: string) => (run) => run.sites.reduce((sum, site) => sum
 const costs = {
   throughput: (run) => -run.throughputOpsPerSec,
   median: siteMean("p50"),
-  p99: siteMean("p99"),
+  p99: (run) => Math.max(...run.sites.map((site) => site.latencyMs.response.p99)),
   mean: siteMean("mean"),
 };
 

@@ -44,7 +44,6 @@ describe("figures of a sweep", () => {
       "messages-by-conflict",
       "bytes-by-conflict",
       "site-mean-p50-by-conflict",
-      "site-mean-p99-by-conflict",
       "latency-by-site-by-conflict",
       "latency-commit-execute-by-conflict",
     ]);
@@ -123,7 +122,6 @@ describe("figures of a sweep", () => {
         "messages",
         "bytes",
         "site-mean-p50",
-        "site-mean-p99",
         "latency-by-site",
       ].map((name) => `${name}-by-replicas`),
     );
