@@ -6,6 +6,7 @@ import { fewestMembers } from "../../cluster/faults/fewest-members.ts";
 import { changesMembers, type Scenario } from "../../cluster/faults/scenario.ts";
 import { loadProtocol } from "../../hosts/plugins/modules.ts";
 import { isProtocol, type SubjectUse } from "./subject.ts";
+import { unfit } from "./unfit.ts";
 
 /**
  * Throws a `UsageError` if the run has spares or membership changes, and one of the protocols does not support them.
@@ -21,9 +22,12 @@ export const refuseFixedMembers = async (
     if (capabilities?.changesMembers === true) continue;
     const reason = capabilities?.fixedMembersReason ?? null;
     const why = reason === null ? "" : `, because ${reason}`;
-    throw new UsageError(
-      `--protocol ${subject.name}: its members do not change${why}; allowed without --spares, and without such steps`,
-    ).about("protocol", spares > 0 ? "spares" : "scenario");
+    throw unfit(
+      subject.name,
+      new UsageError(
+        `--protocol ${subject.name}: its members do not change${why}; allowed without --spares, and without such steps`,
+      ).about("protocol", spares > 0 ? "spares" : "scenario"),
+    );
   }
 };
 

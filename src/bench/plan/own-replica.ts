@@ -4,6 +4,7 @@ import { UsageError } from "../../sdk/core/errors.ts";
 import { askOf } from "./per-protocol.ts";
 import type { Plan } from "./planned.ts";
 import { isProtocol } from "./subject.ts";
+import { checkFit } from "./unfit.ts";
 
 function refuse(reason: string, key: string): never {
   throw new UsageError(`--set ask=own: ${reason}`).about("ask", key);
@@ -15,9 +16,11 @@ export function refuseOwnReplica({ harness, protocols, partitioning, scenario }:
     const { name, multicast } = subject;
     if (!isProtocol(subject)) refuse(`${name} is another program; allowed with protocols of paxbench`, "protocol");
     if (multicast)
-      refuse(
-        `the clients of ${name} send each request to all replicas; allowed with --set ${name}.ask=nearest`,
-        "protocol",
+      checkFit(name, () =>
+        refuse(
+          `the clients of ${name} send each request to all replicas; allowed with --set ${name}.ask=nearest`,
+          "protocol",
+        ),
       );
     if (partitioning !== undefined)
       refuse("clients must follow a range from one partition to another; allowed without --partitions", "partitions");

@@ -10,6 +10,7 @@ import { wholeNumber } from "./flag-values.ts";
 import { refusalOf } from "./hosts.ts";
 import type { Plan } from "./planned.ts";
 import { rangesOf } from "./splits.ts";
+import { unfit } from "./unfit.ts";
 
 export type PartitionFlags = Pick<RunFlags, "partitions" | "spread" | "manager-replicas">;
 
@@ -50,7 +51,7 @@ export const partitioningOf = async (
       "protocol",
     );
   if (running === undefined)
-    for (const { url, options } of plan.protocols) await requireManager(url, options, managers);
+    for (const { name, url, options } of plan.protocols) await requireManager(url, options, managers, name);
   const sites = topology?.clients?.length ?? replicas;
   const clients = sites * plan.clientsPerSite;
   if (clients * (openLoop?.outstanding ?? 1) * count > 8 * maxClients)
@@ -66,12 +67,16 @@ export const partitioningOf = async (
 };
 
 /** Throws a `UsageError` unless the protocol runs with these options on the manager's replicas. */
-export const requireManager = async (url: string, options: object, managers: number): Promise<void> => {
+export const requireManager = async (url: string, options: object, managers: number, name?: string): Promise<void> => {
+  const protocol = await loadProtocol(url);
   try {
-    validateOptions(await loadProtocol(url), managers, options);
+    validateOptions(protocol, managers, options);
   } catch (error) {
     throw error instanceof UsageError
-      ? new UsageError(`--manager-replicas ${managers}: ${error.message}`).about("manager-replicas", ...error.keys)
+      ? unfit(
+          name ?? protocol.name,
+          new UsageError(`--manager-replicas ${managers}: ${error.message}`).about("manager-replicas", ...error.keys),
+        )
       : error;
   }
 };

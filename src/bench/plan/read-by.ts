@@ -5,6 +5,7 @@ import { readKinds, type ReadKind } from "../../sdk/core/read-kind.ts";
 import { loadProtocol, validateOptions } from "../../hosts/plugins/modules.ts";
 import { isProtocol, type SubjectUse } from "./subject.ts";
 import { readsOfSystem } from "./systems.ts";
+import { checkFit, unfit } from "./unfit.ts";
 
 const readsOf = async (subject: SubjectUse): Promise<Partial<Record<ReadKind, unknown>>> => {
   if (!isProtocol(subject)) return readsOfSystem(subject);
@@ -40,14 +41,19 @@ export const readByOf = async (
     const { name, url, options } = subject;
     const reads = await readsOf(subject);
     const has = reads[kind];
-    if (has === true && isProtocol(subject) && kind !== "snapshot")
-      validateOptions(await loadProtocol(url), replicas, options, kind, name);
+    if (has === true && isProtocol(subject) && kind !== "snapshot") {
+      const protocol = await loadProtocol(url);
+      checkFit(name, () => validateOptions(protocol, replicas, options, kind, name));
+    }
     if (has === true) continue;
     const why = typeof has === "string" ? `, because ${has}` : "";
     const allowed = readKinds.filter((each) => each === "log" || reads[each] === true);
-    throw new UsageError(`--read-by ${typed}: ${name} has no such reads${why}; allowed: ${allowed.join(", ")}`).about(
-      "read-by",
-      "protocol",
+    throw unfit(
+      name,
+      new UsageError(`--read-by ${typed}: ${name} has no such reads${why}; allowed: ${allowed.join(", ")}`).about(
+        "read-by",
+        "protocol",
+      ),
     );
   }
   return kind;

@@ -111,7 +111,7 @@ export const askedFor = (plan: Plan): string => {
     .map(([name, value]) => [name, typeof value === "string" ? meaningOf(plan, name, value) : value] as const)
     .filter(
       ([name, value]) =>
-        !["json", "chosen"].includes(name) &&
+        !["json", "chosen", "leftOut"].includes(name) &&
         !isEmpty(value) &&
         value !== defaults[name] &&
         !(name === "warmup" && value === liveWarmup),

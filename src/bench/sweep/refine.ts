@@ -1,7 +1,7 @@
 /** Plans further points of a sweep from the flags of its stored points. */
 import { UsageError } from "../../sdk/core/errors.ts";
 import type { RunFlags } from "../plan/flags.ts";
-import { planOf } from "../plan/plan.ts";
+import { exactPlanOf } from "../plan/plan.ts";
 import type { Plan } from "../plan/planned.ts";
 import { askedFor } from "../plan/upgrade.ts";
 import { environmentNow } from "../result/environment.ts";
@@ -63,7 +63,7 @@ const movedTo = (flags: RunFlags, key: string, text: string): RunFlags => {
 };
 
 const planIfValid = (flags: RunFlags, cwd: string): Promise<Plan | null> =>
-  planOf(flags, cwd).catch((error: unknown) => {
+  exactPlanOf(flags, cwd).catch((error: unknown) => {
     if (error instanceof UsageError) return null;
     throw error;
   });

@@ -6,16 +6,15 @@ import { harnessOptions } from "../plan/harness-options.ts";
 import type { Plan } from "../plan/planned.ts";
 import { harnessName, ownerOf } from "../plan/precedence.ts";
 import { defaultsOf, type PluginUse, type SubjectUse } from "../plan/subject.ts";
-import { sweepAskedFor } from "./folder.ts";
+import { sweepAskedByName } from "./folder.ts";
 import type { SweepPlan } from "./plan.ts";
 import { settingName } from "../../sdk/core/setting.ts";
 
 /** Identifies a sweep except for its options. Runs are merged by their numbers, so `-p all` must have meant the same protocols. */
 export const campaignOf = (sweep: SweepPlan): string =>
   JSON.stringify([
-    sweepAskedFor({ ...sweep, points: sweep.points.map((point) => ({ ...point, plan: asItRan(point.plan) })) }),
+    sweepAskedByName({ ...sweep, points: sweep.points.map((point) => ({ ...point, plan: asItRan(point.plan) })) }),
     sweep.points.map(({ varied }) => varied),
-    sweep.points[0]!.plan.protocols.map(({ name }) => name),
   ]);
 
 /** Replaces flags by the values that they gave, so that an omitted flag equals a typed one. */

@@ -4,7 +4,7 @@ measure: throughput
 versus: [epaxos, multipaxos]
 summary: "latency and throughput up to saturation, with few and many conflicts; eight protocols, simulated in a LAN with CPU costs"
 run:
-  protocol: all
+  protocol: [atlas, chain, craq, epaxos, mencius, multipaxos, omnipaxos, raft]
   transport: sim
   topology: lan
   replicas: 5

@@ -4,7 +4,7 @@ measure: siteMean.mean
 versus: [epaxos, multipaxos]
 summary: "throughput, latency and fast path as conflicts rise: nine protocols on five sites, simulated"
 run:
-  protocol: [all, swiftpaxos]
+  protocol: [atlas, chain, craq, epaxos, mencius, multipaxos, omnipaxos, raft, swiftpaxos]
   transport: sim
   topology: epaxos5-aws-2020
   leader: CA

@@ -4,7 +4,7 @@ measure: siteMean.mean
 versus: [epaxos, multipaxos]
 summary: "latency as conflicts rise, for eight protocols on the first 3, 5 and 7 of twenty sites; simulated"
 run:
-  protocol: all
+  protocol: [atlas, chain, craq, epaxos, mencius, multipaxos, omnipaxos, raft]
   transport: sim
   topology: fantoch-gcp-20
 vary:

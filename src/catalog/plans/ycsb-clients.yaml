@@ -4,7 +4,7 @@ measure: throughput
 versus: [epaxos, multipaxos]
 summary: "YCSB A with 1 and 5 replicas and 1 to 30 clients per replica; eight protocols, in threads"
 run:
-  protocol: all
+  protocol: [atlas, chain, craq, epaxos, mencius, multipaxos, omnipaxos, raft]
   workload: ycsb
   duration: 2s
   # Single live runs cannot be ranked.

@@ -3,7 +3,7 @@ question: Who has the highest throughput on each of the YCSB workloads?
 measure: throughput
 summary: "YCSB A to F with 1, 3 and 5 replicas and 10 clients per replica; eight protocols, in threads"
 run:
-  protocol: all
+  protocol: [atlas, chain, craq, epaxos, mencius, multipaxos, omnipaxos, raft]
   workload: ycsb
   clients: 10
   duration: 2s

@@ -1,13 +1,17 @@
 /** The names that stand for several built-in protocols in `-p`. Each of those orders commands, and so accepts any workload. */
 import { readFileSync } from "node:fs";
 
-const listed = JSON.parse(
+const { calibrated, ...listed } = JSON.parse(
   readFileSync(new URL("../../catalog/protocol-sets.json", import.meta.url), "utf8"),
-) as Readonly<Record<"all" | "main" | "leaders" | "leaderless", readonly string[]>>;
+) as Readonly<Record<"calibrated" | "main" | "leaders" | "leaderless", readonly string[]>>;
 
-/** `all` keeps the protocols that it had in the releases, so that existing experiments stay the same. */
+/** These are the protocols that `calibrate` measures without `-p`. They are no set that `-p` takes. */
+export const calibratedByDefault = calibrated;
+
+const all = [...listed.leaders, ...listed.leaderless].sort();
+
 export const protocolSets: ReadonlyMap<string, readonly string[]> = new Map(
-  Object.entries({ ...listed, every: [...listed.leaders, ...listed.leaderless].sort() }),
+  Object.entries({ all, ...listed, every: all }),
 );
 
 /** Returns the names of the sets, separated by commas. */

@@ -9,6 +9,7 @@ import { type Mix, theoryOf } from "./latency.ts";
 import type { Choice, RankedKind } from "./row.ts";
 import { bestPlacements, countOf, fastestOrder, ordersAt, type Progress, refuseTooMany } from "./search.ts";
 import type { Estimate, Goal } from "./target.ts";
+import { noticeLeftOut, setOf } from "../../../bench/plan/set-members.ts";
 
 export interface Candidate {
   readonly choice: Choice;
@@ -52,6 +53,7 @@ function everyRow(plan: Plan, entrant: Entrant, goal: Goal, choice?: SiteChoice)
 
 async function entrantsOf(plan: Plan, wanted: readonly RankedKind[]): Promise<Entrant[]> {
   const entrants: Entrant[] = [];
+  const lacking: string[] = [];
   for (const use of plan.protocols) {
     const protocol = await loadProtocol(use.url);
     if (protocol.closedForm === undefined)
@@ -63,9 +65,18 @@ async function entrantsOf(plan: Plan, wanted: readonly RankedKind[]): Promise<En
       (kind) => readKinds.includes(kind) && accepts(protocol, use.options, plan.replicas, kind),
     );
     if (kinds.length > 0) entrants.push({ use, protocol, kinds });
+    else lacking.push(use.name);
   }
   if (entrants.length === 0)
     throw new UsageError(`--read-by ${wanted.join(",")}: none of these protocols has such reads; use --read-by log`);
+  for (const name of lacking) {
+    const [set, reason] = [
+      setOf(plan.typed.protocol, name),
+      `--read-by ${wanted.join(",")}: ${name} has no such reads`,
+    ];
+    if (set === null) throw new UsageError(`${reason}; add log to --read-by, or leave it out of --protocol`);
+    noticeLeftOut(set, name, reason);
+  }
   return entrants;
 }
 

@@ -45,8 +45,6 @@ export const isClearlyBelow = (a: number | null, b: number | null): boolean =>
 export const differClearly = (a: number | null, b: number | null): boolean =>
   isClearlyBelow(a, b) || isClearlyBelow(b, a);
 
-export const disagrees = ({ simulated, theory }: Row): boolean => differClearly(simulated?.mean ?? null, theory.mean);
-
 const areWithinOnePercent = (a: number | null, b: number | null): boolean =>
   a === null || b === null ? a === b : Math.abs(a - b) <= constants.alike * Math.min(a, b);
 
@@ -72,7 +70,6 @@ const areAlike = (a: RankedRow, b: RankedRow): boolean => {
     (a.leader === null) === (b.leader === null) &&
     (a.readBy === "local") === (b.readBy === "local") &&
     hasNoReply(a) === hasNoReply(b) &&
-    disagrees(a) === disagrees(b) &&
     (Object.keys(ofA) as (keyof Figures)[]).every((name) => areWithinOnePercent(ofA[name], ofB[name]))
   );
 };

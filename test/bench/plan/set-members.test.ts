@@ -1,0 +1,45 @@
+import { expect, test } from "vitest";
+import { runDefaults } from "../../../src/bench/plan/flags.ts";
+import { planOf } from "../../../src/bench/plan/plan.ts";
+import { planSweep } from "../../../src/bench/sweep/plan.ts";
+import { protocolSets } from "../../../src/hosts/plugins/protocol-sets.ts";
+import { UsageError } from "../../../src/sdk/core/errors.ts";
+import { onNotice } from "../../../src/sdk/text/notices.ts";
+
+const flagsOf = (protocol, more) => ({ ...runDefaults, transport: "sim", set: [], protocol: [protocol], ...more });
+const namesIn = ({ protocols }) => protocols.map(({ name }) => name);
+const sweepOf = (protocol, vary, more?) =>
+  planSweep({ flags: flagsOf(protocol, more), typed: new Set(["protocol", "transport"]), vary: [vary] }, ".");
+
+test("all and every have each protocol that orders commands", () => {
+  expect(protocolSets.get("all")).toEqual([...protocolSets.get("leaders"), ...protocolSets.get("leaderless")].sort());
+  expect(protocolSets.get("every")).toEqual(protocolSets.get("all"));
+});
+
+test.each([
+  ["main", { spares: "1" }, ["epaxos"]],
+  ["leaderless", { replicas: "3", set: ["f=2"] }, ["atlas", "tempo"]],
+  ["leaders", { set: ["ask=own"] }, ["pbft", "swiftpaxos"]],
+  ["leaderless", { replicas: "5", partitions: "2", "manager-replicas": "3", set: ["atlas.f=2"] }, ["atlas"]],
+])("the set %s with %j leaves out %j, which are refused if they are named", async (set, flags, absent) => {
+  const notices = [];
+  onNotice((text) => notices.push(text));
+  const plan = await planOf(flagsOf(set, flags), ".");
+  expect(namesIn(plan)).toEqual(protocolSets.get(set).filter((name) => !absent.includes(name)));
+  expect(notices.flatMap((text) => /leaves out (\w+)/.exec(text)?.[1] ?? [])).toEqual(absent);
+  await expect(planOf(flagsOf(`${set},${absent[0]}`, flags), ".")).rejects.toThrow(UsageError);
+});
+
+test.each([
+  ["leaderless", { spares: "1" }, /members do not change/],
+  ["all", { set: ["atlas.f=many"] }, /many/],
+  ["all", { spares: "1", set: ["noSuchOption=1"] }, /noSuchOption/],
+])("the set %s is refused with %j", async (set, flags, message) => {
+  await expect(planOf(flagsOf(set, flags), ".")).rejects.toThrow(message);
+});
+
+test("a sweep has the same members at all points, and is refused if they lack what it varies", async () => {
+  const { points } = await sweepOf("leaderless", "replicas=5,3", { set: ["atlas.f=2"] });
+  expect(points.map(({ plan }) => namesIn(plan).join())).toEqual(["epaxos,mencius,tempo", "epaxos,mencius,tempo"]);
+  await expect(sweepOf("leaderless", "f=1,2", { replicas: "3" })).rejects.toThrow(/f=2 needs 5 replicas/);
+});
