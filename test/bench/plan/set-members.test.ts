@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { runDefaults } from "../../../src/bench/plan/flags.ts";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import { planSweep } from "../../../src/bench/sweep/plan.ts";
+import { rank } from "../../../src/extras/studies/rank/rank.ts";
 import { protocolSets } from "../../../src/hosts/plugins/protocol-sets.ts";
 import { UsageError } from "../../../src/sdk/core/errors.ts";
 import { onNotice } from "../../../src/sdk/text/notices.ts";
@@ -42,4 +43,13 @@ test("a sweep has the same members at all points, and is refused if they lack wh
   const { points } = await sweepOf("leaderless", "replicas=5,3", { set: ["atlas.f=2"] });
   expect(points.map(({ plan }) => namesIn(plan).join())).toEqual(["epaxos,mencius,tempo", "epaxos,mencius,tempo"]);
   await expect(sweepOf("leaderless", "f=1,2", { replicas: "3" })).rejects.toThrow(/f=2 needs 5 replicas/);
+});
+
+test("rank leaves out the members without the kinds of read, and refuses such a protocol by name", async () => {
+  const ranked = async (protocol) => {
+    const plan = await planOf(flagsOf(protocol, { topology: "even-2ms", set: ["reads=0.5"] }), ".");
+    return new Set((await rank([plan], ["index"], "none", undefined)).rows.map((row) => row.protocol));
+  };
+  expect(await ranked("main")).toEqual(new Set(["multipaxos", "raft", "omnipaxos"]));
+  await expect(ranked("main,epaxos")).rejects.toThrow(/epaxos has no such reads/);
 });

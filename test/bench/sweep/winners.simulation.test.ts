@@ -93,5 +93,5 @@ test("a winner does turn into a loser if slow-replica measures the onset", { ...
     protocol: pair,
     repeat: "1",
   });
-  expect(found).toContainEqual(expect.stringMatching(/^raft beats epaxos in site-mean-p99/));
+  expect(found).toContainEqual(expect.stringMatching(/^raft beats epaxos in worst-site-p99/));
 });

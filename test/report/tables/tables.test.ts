@@ -9,9 +9,10 @@ test("medians with their bounds: as text, and as numbers in full", () => {
   );
   const [points] = sectionsOf(sourceOf(repeated, []))[0]!.tables;
   expect(markdownOf(points!)).toMatch(/\| Protocol A \| 3 \| 1,235 \[1,000, 1,500\] \| 75 \| /);
+  expect(markdownOf(points!)).not.toContain("p99 (averaged");
   expect(csvOfTable(points!).split("\n").slice(0, 2)).toEqual([
-    "protocol,runs,throughputOpsPerSec,throughputOpsPerSec.low,throughputOpsPerSec.high,p50,p50.low,p50.high,site-mean-p50,site-mean-p50.low,site-mean-p50.high,p99,p99.low,p99.high,site-mean-p99,site-mean-p99.low,site-mean-p99.high,site-mean-mean,site-mean-mean.low,site-mean-mean.high,fast-path,fast-path.low,fast-path.high,messages,messages.low,messages.high,bytes,bytes.low,bytes.high,read-throughput,read-throughput.low,read-throughput.high,read-p50,read-p50.low,read-p50.high,read-p99,read-p99.low,read-p99.high,write-throughput,write-throughput.low,write-throughput.high,write-p50,write-p50.low,write-p50.high,write-p99,write-p99.low,write-p99.high,limited by,warnings,accident,protocol.name,caveats",
-    `Protocol A,3,1234.5,1000,1500,75,75,75,85,85,85,157.5,157.5,157.5,178.5,178.5,178.5,93.5,93.5,93.5,0.81,0.81,0.81,8,8,8,400,400,400,${",".repeat(21)}protocol-0,simulated`,
+    "protocol,runs,throughputOpsPerSec,throughputOpsPerSec.low,throughputOpsPerSec.high,p50,p50.low,p50.high,site-mean-p50,site-mean-p50.low,site-mean-p50.high,p99,p99.low,p99.high,worst-site-p99,worst-site-p99.low,worst-site-p99.high,site-mean-p99,site-mean-p99.low,site-mean-p99.high,site-mean-mean,site-mean-mean.low,site-mean-mean.high,fast-path,fast-path.low,fast-path.high,messages,messages.low,messages.high,bytes,bytes.low,bytes.high,read-throughput,read-throughput.low,read-throughput.high,read-p50,read-p50.low,read-p50.high,read-p99,read-p99.low,read-p99.high,write-throughput,write-throughput.low,write-throughput.high,write-p50,write-p50.low,write-p50.high,write-p99,write-p99.low,write-p99.high,limited by,warnings,accident,protocol.name,caveats",
+    `Protocol A,3,1234.5,1000,1500,75,75,75,85,85,85,157.5,157.5,157.5,252,252,252,178.5,178.5,178.5,93.5,93.5,93.5,0.81,0.81,0.81,8,8,8,400,400,400,${",".repeat(21)}protocol-0,simulated`,
   ]);
 });
 
