@@ -37,6 +37,15 @@ test("each site has its mean and p99 beside the prediction, and those without cl
   expect(notes).toEqual([expect.stringContaining(names[1]!)]);
 });
 
+test("the p99 of several sites is that of the worst one", () => {
+  const sites = [100, 150].map((ms, index) => ({ site: names[index], latencyMs: { response: summary(ms) } }));
+  const { cells } = comparisonOf([measured(100, { prediction: { replay: "paxbench run", sites } })])!;
+  expect(cells.slice(3).map((row) => [row[0], row[2], row[5]])).toEqual([
+    ["averaged over sites", "125", "–"],
+    ["worst site", "150", "300"],
+  ]);
+});
+
 test.each([
   [{ disks: [{ syncMs: 30 }] }, /30.0 ms.*diskSync=30000us/],
   [{ warnings: [{ rule: "late" }] }, /late/],

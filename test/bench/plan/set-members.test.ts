@@ -3,6 +3,7 @@ import { runDefaults } from "../../../src/bench/plan/flags.ts";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import { planSweep } from "../../../src/bench/sweep/plan.ts";
 import { rank } from "../../../src/extras/studies/rank/rank.ts";
+import { listPlugins } from "../../../src/hosts/plugins/modules.ts";
 import { protocolSets } from "../../../src/hosts/plugins/protocol-sets.ts";
 import { UsageError } from "../../../src/sdk/core/errors.ts";
 import { onNotice } from "../../../src/sdk/text/notices.ts";
@@ -13,7 +14,7 @@ const sweepOf = (protocol, vary, more?) =>
   planSweep({ flags: flagsOf(protocol, more), typed: new Set(["protocol", "transport"]), vary: [vary] }, ".");
 
 test("all and every have each protocol that orders commands", () => {
-  expect(protocolSets.get("all")).toEqual([...protocolSets.get("leaders"), ...protocolSets.get("leaderless")].sort());
+  expect(new Set(protocolSets.get("all"))).toEqual(new Set(listPlugins("protocol").filter((name) => name !== "abd")));
   expect(protocolSets.get("every")).toEqual(protocolSets.get("all"));
 });
 
@@ -45,11 +46,12 @@ test("a sweep has the same members at all points, and is refused if they lack wh
   await expect(sweepOf("leaderless", "f=1,2", { replicas: "3" })).rejects.toThrow(/f=2 needs 5 replicas/);
 });
 
+const ranked = async (protocol) => {
+  const plan = await planOf(flagsOf(protocol, { topology: "even-2ms", set: ["reads=0.5"] }), ".");
+  return new Set((await rank([plan], ["index"], "none", undefined)).rows.map((row) => row.protocol));
+};
+
 test("rank leaves out the members without the kinds of read, and refuses such a protocol by name", async () => {
-  const ranked = async (protocol) => {
-    const plan = await planOf(flagsOf(protocol, { topology: "even-2ms", set: ["reads=0.5"] }), ".");
-    return new Set((await rank([plan], ["index"], "none", undefined)).rows.map((row) => row.protocol));
-  };
   expect(await ranked("main")).toEqual(new Set(["multipaxos", "raft", "omnipaxos"]));
   await expect(ranked("main,epaxos")).rejects.toThrow(/epaxos has no such reads/);
 });
