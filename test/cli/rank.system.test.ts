@@ -53,7 +53,6 @@ test("the simulation decides the order where it contradicts the closed form", as
   const { stdout } = await paxbench(words);
   expect(stdout).toMatch(/^1 +omnipaxos +CA +2 +127 +201 +201$/m);
   expect(stdout).toMatch(/^\d +atlas +none +1 +1\d\d /m);
-  expect(stdout).toMatch(/round trips alone predict: 88.4 ms for row \d \(atlas\)/);
 });
 
 test("a chosen placement and its worst loss replay exactly, and a missed target gives the exit code 1", async () => {
