@@ -32,7 +32,6 @@ describe.each(listPlugins("protocol"))("%s", async (name) => {
   for (const each of cases)
     it.each([each])("$name", optionsOf(name, each), async () => {
       await expect(each.run()).resolves.toBeUndefined();
-      // Without PreVote and CheckQuorum, a Raft server that cannot hear the leader keeps deposing it.
-      expect(remarks.splice(0).filter((remark) => name !== "raft" || !remark.includes("interrupting"))).toEqual([]);
+      expect(remarks.splice(0)).toEqual([]);
     });
 });

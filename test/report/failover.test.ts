@@ -33,7 +33,7 @@ beforeAll(async () => {
 
 test("repeats meet other phases of the timers, keep the scenario's times, and can be replayed", async () => {
   const stalls = omni.map(({ longestStallMs }) => longestStallMs);
-  expect(Math.max(...stalls) - Math.min(...stalls)).toBeGreaterThan(500);
+  expect(Math.max(...stalls) - Math.min(...stalls)).toBeGreaterThan(omni[0].options.electionTimeout / 2);
   expect(omni.map(({ faults }) => faults.events[0].atMs)).toEqual([1000, 1000, 1000, 1000, 1000]);
   expect(omni[0].warmupMs).toBe(2000);
   const [, seed, warmup] = /--seed (\d+).*--warmup (\S+)/.exec(omni[3].replay);

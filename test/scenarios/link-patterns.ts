@@ -9,10 +9,7 @@ import { accepts, listPlugins, loadProtocol, resolvePlugin } from "../../src/hos
 const replicas = 5;
 
 export const subjects: [string, Record<string, string>][] = [
-  ...listPlugins("protocol").map((name): [string, Record<string, string>] => [
-    name,
-    name === "raft" ? { preVote: "true", checkQuorum: "true" } : {},
-  ]),
+  ...listPlugins("protocol").map((name): [string, Record<string, string>] => [name, {}]),
   ["atlas", { f: "2" }],
   ["mencius", { outOfOrder: "true" }],
 ];

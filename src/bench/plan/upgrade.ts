@@ -13,6 +13,8 @@ import {
   validateOptions,
 } from "../../hosts/plugins/modules.ts";
 import { sourceDigest } from "../../hosts/plugins/source-digest.ts";
+import { settingsFor } from "../../hosts/plugins/alias.ts";
+import { equalTimers } from "./equal-detection.ts";
 import { liveWarmup, runDefaults, type RunFlags } from "./flags.ts";
 import { harnessOptions } from "./harness-options.ts";
 import { withPreload } from "./memory.ts";
@@ -20,7 +22,7 @@ import { takesAsName, type Plan } from "./planned.ts";
 import { declared } from "./protocols.ts";
 import { declaredBy, defaultsOf, isProtocol, type PluginUse, type SubjectUse } from "./subject.ts";
 import { fileDigests } from "../../hosts/plugins/option-files.ts";
-import { settingName, settingValue } from "../../sdk/core/setting.ts";
+import { parseSettings, settingName, settingValue } from "../../sdk/core/setting.ts";
 
 /** These fields are absent in the sweeps of earlier versions, as are newer options of the harness. */
 const laterFields = { spares: 0, readBy: "log" } as const satisfies Partial<Plan>;
@@ -47,7 +49,9 @@ export const upgraded = async (plan: Plan): Promise<Plan> => {
     ...laterFields,
     ...plan,
     protocols: await Promise.all(
-      plan.protocols.map((use) => upgradedProtocol(withCurrentSplit(use), { ...plan, cluster })),
+      plan.protocols.map((use) =>
+        upgradedProtocol(withCurrentSplit(use), { ...laterFields, ...plan, harness, cluster }),
+      ),
     ),
     workload: await upgradedWorkload(plan.workload),
     harness: withCurrentSplit(harness),
@@ -58,14 +62,25 @@ export const upgraded = async (plan: Plan): Promise<Plan> => {
 const withCurrentSplit = <T extends { readonly split?: string }>(stored: T): T =>
   stored.split === undefined ? stored : { ...stored, split: withoutAuto(stored.split) };
 
-const upgradedProtocol = async (use: SubjectUse, { replicas, cluster }: Plan): Promise<SubjectUse> => {
+const upgradedProtocol = async (use: SubjectUse, plan: Plan): Promise<SubjectUse> => {
+  const { replicas, cluster, typed } = plan;
   if (!isProtocol(use)) return use;
   if (cluster !== null) return declared({ ...use, options: { ...cluster.config.protocolOptions } }, replicas);
   const url = builtInUrlOf("protocol", use) ?? use.url;
   const protocol = await loadProtocol(url);
   const former = formerValuesOf(protocol);
-  const options = { ...defaultsOf(protocol), ...former, ...use.options };
-  const implied = Object.keys(former).filter((name) => !Object.hasOwn(use.options, name));
+  const defaults = defaultsOf(protocol);
+  const options = { ...defaults, ...former, ...use.options };
+  const settings = settingsFor(use.name, parseSettings(typed.set));
+  const newDefaults = Object.entries(defaults).filter(
+    ([name, value]) => !settings.has(name) && (use.defaults ?? options)[name] !== value,
+  );
+  const today = { ...Object.fromEntries(newDefaults), ...equalTimers(plan, { name: use.name, url }, protocol) };
+  const implied = Object.keys(defaults).filter((name) =>
+    Object.hasOwn(use.options, name)
+      ? Object.hasOwn(today, name) && today[name] !== options[name]
+      : Object.hasOwn(former, name),
+  );
   validateOptions(protocol, replicas, options);
   return {
     ...use,

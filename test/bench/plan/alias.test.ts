@@ -33,16 +33,16 @@ describe("an alias", () => {
   it("addresses the options of one variant, above what is said to all", async () => {
     const plan = await planFor({
       protocol: ["new=./raft.ts,old=./raft.ts,raft"],
-      set: ["new.keep=7", "keep=8", "raft.keep=9", "old.preVote=true"],
+      set: ["new.keep=7", "keep=8", "raft.keep=9", "old.preVote=false"],
     });
     expect(plan.protocols.map(({ options }) => [options["keep"], options["preVote"]])).toEqual([
-      [7, false],
-      [8, true],
-      [9, false],
+      [7, true],
+      [8, false],
+      [9, true],
     ]);
     expect(runsOf(plan).map((run) => replayOf(plan, run).replace(/ --seed.*none/, ""))).toEqual([
       "paxbench run --protocol new=./raft.ts --set new.keep=7 --set keep=8",
-      "paxbench run --protocol old=./raft.ts --set keep=8 --set old.preVote=true",
+      "paxbench run --protocol old=./raft.ts --set keep=8 --set old.preVote=false",
       "paxbench run --protocol raft --set keep=8 --set raft.keep=9",
     ]);
   });

@@ -284,8 +284,8 @@ describe("flags never drop what a plan is about", () => {
 });
 
 test("the refusal of a plan's alias shows the form that keeps its settings", async () => {
-  const plan = saved({ protocol: ["raft", "careful=raft"], set: { "careful.preVote": true } });
+  const plan = saved({ protocol: ["raft", "careful=raft"], set: { "careful.preVote": false } });
   await expect(swept(plan, { protocol: ["raft,careful"] })).rejects.toThrow(/ careful=raft$/);
   const { points } = await swept(plan, { protocol: ["raft,careful=raft"] });
-  expect(valuesIn(points[0].plan, "preVote")).toEqual(["false", "true"]);
+  expect(valuesIn(points[0].plan, "preVote")).toEqual(["true", "false"]);
 });

@@ -29,7 +29,7 @@ const verdictOn = (a: SweepPlan, b: SweepPlan): string => {
 };
 
 test.each<[Partial<RunFlags>, Partial<RunFlags>, string]>([
-  [{}, { set: ["batch=1024", "raft.preVote=false"], replicas: "3", duration: "10000ms", topology: "lan" }, "merge"],
+  [{}, { set: ["batch=1024", "raft.preVote=true"], replicas: "3", duration: "10000ms", topology: "lan" }, "merge"],
   [
     { conflict: "0.3", set: ["batch=2", "raft.heartbeat=50"] },
     { set: ["raft.heartbeat=50", "run.batch=2", "conflict=0.3"] },

@@ -71,6 +71,16 @@ it("a case keeps its order of execution, which is the former one if it names non
   expect.unreachable("no run differs between the rules");
 });
 
+it("a case keeps the defaults that a built-in protocol had, also if it stored none", simulation, async () => {
+  const spec = await specOf("raft");
+  const limits = { mode: "time", replicas: 3, duration: 2 * second, commands: 20, partitions: 1 } as const;
+  const then = { ...spec.options, preVote: false, checkQuorum: false };
+  const subject = { ...spec, options: then, typed: ["preVote", "checkQuorum"] };
+  const found = { ...stored((await trace({ subject, seed: 1, limits })).kept), protocol: "raft" };
+  const all = [then, undefined, spec.options].map((options) => follows(spec, { ...found, options }));
+  expect(await Promise.all(all)).toEqual([true, true, false]);
+});
+
 const walk = { seed: 1, nth: 0, replicas: 3, clients: 3, options: {}, steps: [] };
 
 it.each([

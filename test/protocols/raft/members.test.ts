@@ -3,11 +3,11 @@ import { firstReplicas, membersOf, replicaSetOf, type Command, type ReplicaId } 
 import { ScriptedCluster } from "paxbench/testing";
 import { describe, expect, test } from "vitest";
 import raft from "../../../protocols/raft/index.ts";
-import { namesOf, termsOf, type RaftCluster } from "./support.ts";
+import { namesOf, plain, termsOf, type RaftCluster } from "./support.ts";
 
 /** Replica 0 leads term 1 of `members`; the others stand by. */
 const clusterOf = (members: number, replicas: number, options: Readonly<Record<string, string>> = {}): RaftCluster => {
-  const cluster = new ScriptedCluster(raft, replicas, options, firstReplicas(members));
+  const cluster = new ScriptedCluster(raft, replicas, { ...plain, ...options }, firstReplicas(members));
   cluster.deliverAll();
   return cluster;
 };

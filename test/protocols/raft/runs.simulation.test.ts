@@ -6,6 +6,7 @@ import raft from "../../../protocols/raft/index.ts";
 import type { Scenario, Step, Target } from "../../../src/cluster/faults/scenario.ts";
 import { settingsFor, simulateProtocol, type TestRun } from "paxbench/testing";
 import { expectCorrect } from "../../support/leader-runs.ts";
+import { plain } from "./support.ts";
 
 const scenario = (...steps: readonly Step[]): Scenario => ({ name: "test", steps });
 const cut = (at: number, pairs: readonly (readonly [number, number])[]): Step[] =>
@@ -18,7 +19,7 @@ const heal = (at: number): Step => ({ at, fault: { type: "heal" } });
 
 const both = { preVote: "true", checkQuorum: "true" };
 
-test.each([{}, { checkQuorum: "true" }, both])(
+test.each([plain, { preVote: "false" }, both])(
   "a majority's disks take longer than an election timeout: slow, and no more (%o)",
   (options) => {
     const sync = 1.1 * second;
@@ -37,7 +38,7 @@ test.each([{}, { checkQuorum: "true" }, both])(
 
 describe("cut links", () => {
   test.each([
-    { options: {}, disturbed: true },
+    { options: plain, disturbed: true },
     { options: both, disturbed: false },
   ])(
     "a follower is cut off for ten election timeouts: its return costs an election only without PreVote ($options)",
@@ -54,8 +55,8 @@ describe("cut links", () => {
   );
 
   test.each([
-    { options: {}, stall: [17 * second, 20 * second] },
-    { options: { checkQuorum: "true" }, stall: [second, 6 * second] },
+    { options: plain, stall: [17 * second, 20 * second] },
+    { options: { preVote: "false" }, stall: [second, 6 * second] },
   ] as const)(
     "a leader that sends but does not hear is replaced only with CheckQuorum ($options)",
     ({ options, stall }) => {

@@ -2,6 +2,7 @@ import { replicaSetOf } from "paxbench";
 import { expect, test } from "vitest";
 import raft from "../../../protocols/raft/index.ts";
 import { around, namesOf, outside, Stage, types } from "../stage.ts";
+import { plain } from "./support.ts";
 
 const small = { keep: "0.01", trim: "1" };
 
@@ -22,7 +23,7 @@ const deliverLate = (cluster, flights) => {
 };
 
 test("a snapshot keeps what is behind it in the log, and an older one changes nothing", () => {
-  const cluster = new Stage(raft, 3);
+  const cluster = new Stage(raft, 3, plain);
   const commands = [1, 2, 3, 4].map((key) => cluster.request(0, key));
   cluster.deliverAll({ type: "appendEntries" });
   const [older, newer] = [1, 2].map(() => {
@@ -39,7 +40,7 @@ test("a snapshot keeps what is behind it in the log, and an older one changes no
 });
 
 test("a leader declines a late snapshot", () => {
-  const cluster = new Stage(raft, 3);
+  const cluster = new Stage(raft, 3, plain);
   const write = cluster.request(0, 1);
   cluster.settleLosing(types("commit"));
   const late = snapshotOf(cluster, 0, 1);
@@ -53,7 +54,7 @@ test("a leader declines a late snapshot", () => {
 });
 
 test("a snapshot brings its sender's term, which may be later than that of its last entry", () => {
-  const cluster = new Stage(raft, 3);
+  const cluster = new Stage(raft, 3, plain);
   cluster.request(0, 1);
   cluster.settleLosing(around(2));
   cluster.fire(1, "election");
@@ -64,7 +65,7 @@ test("a snapshot brings its sender's term, which may be later than that of its l
 
 /** Replica 3 replaces 2 and dies when the joint configuration is committed. Replica 1 needs a snapshot. */
 const stuckInJointConfiguration = () => {
-  const cluster = new Stage(raft, 4, small, 3);
+  const cluster = new Stage(raft, 4, { ...plain, ...small }, 3);
   cluster.crash(1);
   cluster.link(0, 1, false);
   cluster.write(0, 60);

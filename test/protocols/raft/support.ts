@@ -8,9 +8,12 @@ import { ScriptedCluster } from "paxbench/testing";
 export type RaftCluster = ScriptedCluster<Infer<typeof raft.messages>, JournalRecord, Timer, Options>;
 type OptionTexts = Readonly<Record<string, string>>;
 
+/** The options of the paper: no PreVote, and no CheckQuorum. */
+export const plain: OptionTexts = { preVote: "false", checkQuorum: "false" };
+
 /** Replica 0 campaigns in term 1: its requests are in flight. */
 export const newCluster = (replicas: number, options: OptionTexts = {}): RaftCluster =>
-  new ScriptedCluster(raft, replicas, options);
+  new ScriptedCluster(raft, replicas, { ...plain, ...options });
 
 /** Replica 0 leads term 1; its no-op is committed everywhere. */
 export const clusterWithLeader = (replicas: number, options: OptionTexts = {}): RaftCluster => {
@@ -94,4 +97,4 @@ export const commitIndexOf = (cluster: RaftCluster, replica: ReplicaId): unknown
   cluster.incarnations[replica]!.replica.status()["commitIndex"];
 
 export const replicaWithSlowDisk = (self: ReplicaId, replicas: number, options: OptionTexts = {}) =>
-  withSlowDisk(raft, self, replicas, options);
+  withSlowDisk(raft, self, replicas, { ...plain, ...options });

@@ -3,12 +3,12 @@
  * accept.
  */
 import { hash } from "node:crypto";
-import { readFileSync } from "node:fs";
 import { capabilitiesOf } from "../../../sdk/core/capabilities.ts";
 import type { OptionValue } from "../../../sdk/core/option.ts";
 import type { Protocol } from "../../../sdk/core/protocol.ts";
 import { Layout } from "../../../cluster/group/layout.ts";
 import type { NodeId } from "../../../cluster/group/spec.ts";
+import { firstDefaultsOf } from "../../plugins/first-defaults.ts";
 import type { Owner } from "../../storage/header.ts";
 import { fingerprintOf, shapeOf, type ClusterConfig } from "./config.ts";
 
@@ -75,10 +75,7 @@ const maxLeftOut = 12;
  * set is left out in turn.
  */
 const optionsOf0_2_0 = function* (protocol: string, options: Values, chosen: readonly string[]): Generator<Values> {
-  const released = JSON.parse(
-    readFileSync(new URL("../../../catalog/released/0.2.0.json", import.meta.url), "utf8"),
-  ) as Readonly<Record<string, Values>>;
-  const defaults = released[protocol];
+  const defaults = firstDefaultsOf(protocol);
   if (defaults !== undefined)
     yield Object.fromEntries(
       Object.entries(defaults).map(([option, value]) => [option, chosen.includes(option) ? options[option]! : value]),

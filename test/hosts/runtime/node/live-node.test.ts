@@ -35,7 +35,7 @@ const rewrites = (protocol: Protocol): string[] => {
     rewrite: (records: Iterable<Uint8Array>) => seen.push(`rewrite with ${[...records].length}`),
   } as unknown as Journal;
   const settings = {
-    protocolOptions: parseOptions<object>("raft", protocol.options, new Map()),
+    protocolOptions: parseOptions<object>("raft", protocol.options, new Map([["preVote", "false"]])),
     replicas: 3,
     loads: 1,
     initialLeader: 0,

@@ -24,7 +24,7 @@ test("a journal of 0.2.0 is recognised for a protocol by path that has got optio
   const config = await readCluster(file);
   const { isFormer } = journalOwner(config, await loadProtocol(config.protocol), 0);
   const { preVote, checkQuorum, ...then } = config.protocolOptions as Record<string, number>;
-  expect([preVote, checkQuorum]).toEqual([false, false]);
+  expect([preVote, checkQuorum]).toEqual([true, true]);
   const fingerprint = (options: object): Uint8Array => fingerprintOf("0.2.0", "mine", options, config);
   expect(isFormer(fingerprint(then))).toBe(true);
   expect(isFormer(fingerprint({ ...then, heartbeat: 100 })), "the file sets it").toBe(false);
