@@ -181,4 +181,23 @@ export const swiftpaxos: readonly Mutant[] = [
       test: "votes and speculative results wait for earlier records",
     },
   },
+  {
+    id: "SW-15",
+    protocol,
+    what: "a follower takes its oldest unordered request for the one that the leader has named",
+    edits: [edit("follower", "this.#unordered.get(entry.request)?.entry", "this.unordered[0]")],
+    caughtBy: order,
+    bound: 20,
+    limits: { mode: "steps" },
+    schedule: inNormal("a follower does not take another request on the same key for the one that is named"),
+  },
+  {
+    id: "SW-16",
+    protocol,
+    what: "a follower waits for a named request for ever",
+    edits: [edit("catch-up", "    this.#fetchOverdue();\n", "")],
+    caughtBy: ["converged"],
+    bound: null,
+    schedule: inNormal("a follower fetches a lost request after two ticks, and keeps its paths"),
+  },
 ];

@@ -114,6 +114,8 @@ export interface Observer extends Pick<ShardObserver, "reached"> {
   speculated?(): void;
   /** Only the fuzzer's hosts implement this. It gets each batch before the protocol does. */
   proposed?(command: Command): void;
+  /** A request to all replicas has got an id here. Messages may name it by that id, without its payload. */
+  adopted?(command: Command): void;
   /** A replica of a Byzantine protocol has dropped a message, because it did not decode or its handler threw. */
   dropped?(from: ReplicaId, reason: string): void;
 }

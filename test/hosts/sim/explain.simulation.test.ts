@@ -154,6 +154,12 @@ test.each<Partial<RunFlags>>([
   expect(meanMs.unknown).toBeLessThan(0.02 * run.latencyMs.response.mean);
 });
 
+test("a message that only names a request is explained like one that carries it", async () => {
+  const flags = { protocol: ["swiftpaxos"], clients: "5", conflict: "1" };
+  const [carried, named] = [await explained(flags), await explained({ ...flags, set: ["valueBytes=1000"] })];
+  expect(named.meanMs).toEqual(carried.meanMs);
+});
+
 sampled(
   test,
   listPlugins("protocol").map((name, index) => [name, index + 1] as const),

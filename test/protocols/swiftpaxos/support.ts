@@ -1,8 +1,8 @@
 /** Scripted clusters of SwiftPaxos replicas, and a client that counts their votes. */
-import { commandName, second, uint, type Command, type ReplicaId } from "paxbench";
+import { commandName, second, type Command, type ReplicaId } from "paxbench";
 import swiftpaxos from "../../../protocols/swiftpaxos/index.ts";
 import { learn } from "../../../protocols/swiftpaxos/client.ts";
-import { decode } from "../../../src/sdk/core/codec.ts";
+import { Reader } from "../../../src/sdk/core/bytes.ts";
 import { done } from "../../../src/sdk/core/operation.ts";
 import { outside, Stage, type Held } from "../stage.ts";
 
@@ -13,7 +13,8 @@ export const newCluster = (replicas: number, options: Readonly<Record<string, st
   new Stage(swiftpaxos, replicas, options);
 export type Cluster = ReturnType<typeof newCluster>;
 
-const requestOf = ({ payload: { bytes, start, end } }: Command): number => decode(uint, bytes.subarray(start, end));
+const requestOf = ({ payload: { bytes, start, end } }: Command): number =>
+  new Reader(bytes.subarray(start, end)).uint();
 
 /** Returns the requests that a replica has executed, in order. */
 export const executedBy = (cluster: Cluster, replica: ReplicaId): number[] =>
