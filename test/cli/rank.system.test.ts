@@ -53,6 +53,7 @@ test("the simulation decides the order where it contradicts the closed form", as
   const { stdout } = await paxbench(words);
   expect(stdout).toMatch(/^1 +omnipaxos +CA +2 +127 +201 +201$/m);
   expect(stdout).toMatch(/^\d +atlas +none +1 +1\d\d /m);
+  expect((await paxbench(`${words} --simulate none`)).stdout).toMatch(/^1 +atlas +none +1 +88.4 /m);
 });
 
 test("a chosen placement and its worst loss replay exactly, and a missed target gives the exit code 1", async () => {
@@ -86,7 +87,7 @@ test.each([
   ["rank --topology line.csv@D", '"D"'],
   ["rank --topology line.csv -p floor", "closedForm"],
   ["rank --topology line.csv -p epaxos --read-by lease", "--read-by"],
-  ["rank --topology line.csv --set f=2", "f=2"],
+  ["rank --topology line.csv -p atlas --set f=2", "f=2"],
   ["run -p mencius --set outOfOrder=true --read-by local", "local"],
 ])("%s is refused", async (words, subject) => {
   // The first line is a notice of how the matrix was read.

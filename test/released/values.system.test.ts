@@ -60,6 +60,8 @@ const asReleased = (file: string, row, released = {}) => {
 
 /** `compare` left single runs unclear where the report named a winner. It may now agree, in the direction of its ratio. */
 const withVerdictOfReport = (_, value) => {
+  // An average of p99s has given its place to the worst site's.
+  if (value?.metric === "siteMean.p99") return { metric: "worstSite.response.p99" };
   if (value?.interval !== null || Math.abs(value.ratio - 1) < 0.05) return value;
   const verdict = value.ratio < 1 === (value.unit === "ms") ? "better" : "worse";
   return { ...value, verdict: expect.toBeOneOf([value.verdict, verdict]) };
@@ -72,7 +74,10 @@ describe.each(Object.keys(commands))("%s", (release) => {
     expect(today).toMatchObject(JSON.parse(JSON.stringify(rest), withVerdictOfReport));
     for (const [file, lines] of Object.entries(tables)) {
       const [before, after] = [
-        rowsOf(lines).map(corrected),
+        // Releases also listed the crossings of an average of p99s.
+        rowsOf(lines)
+          .filter((row) => row.measure !== "p99 latency (mean of sites)")
+          .map(corrected),
         rowsOf(today.tables[file.replace("tables/runs.", "tables/measurements.")]),
       ];
       // These tables grow by rows, where the others grow by columns.
