@@ -3,9 +3,8 @@ import { costsUsed } from "../../src/bench/plan/cost-file.ts";
 import { loadCosts } from "../../src/bench/plan/load-costs.ts";
 import { planOf } from "../../src/bench/plan/plan.ts";
 import { askedFor } from "../../src/bench/plan/upgrade.ts";
-import { simulation } from "../../src/report/findings/verdict.ts";
 import { origin } from "../../src/report/paper/caption.ts";
-import { virtualTime } from "../../src/report/series/simulated.ts";
+import { costs, virtualTime } from "../../src/report/series/simulated.ts";
 import { flagsOf } from "../support/flags.ts";
 import { saved } from "../support/saved.ts";
 import { run } from "./fixture.ts";
@@ -25,7 +24,7 @@ test.each([
 ])("terminal and report say whose the costs of a file with %j are", (line, name) => {
   const runs = runsWith(line);
   expect(virtualTime(runs).slice(1)).toEqual([`CPU cost model ${name}: y`]);
-  expect(simulation(runs)[0].text).toContain(`with the CPU cost model ${name}.`);
+  expect(costs(runs)).toEqual([`CPU cost model ${name}`]);
   expect(origin(runs)[0].includes("another implementation")).toBe(line === "borrowed: true");
 });
 

@@ -67,3 +67,25 @@ test.each([
     expect(reason ?? kind).toBe(verdict);
   },
 );
+
+test.each([
+  [{ implied: true, unmeasured: true }, "replica", 1, "unmeasured"],
+  [{ implied: true, unmeasured: true }, "unknown", 1, "unmeasured"],
+  [{ implied: true, unmeasured: true }, "unknown", 0.5, "behind"],
+  [{ implied: true, unmeasured: true }, "network", 1, "behind"],
+  [{ implied: true }, "replica", 1, "behind"],
+  [{ unmeasured: true }, "replica", 1, "behind"],
+])("with the costs %j, the limit %s and a CPU at %d, a fifth of the throughput is %s", (costs, by, cpu, verdict) => {
+  const of = (protocol, marks) =>
+    sampleOf(throughputMeasure, [
+      {
+        ...at(null),
+        protocol,
+        costs: { ...marks, micros: { inputs: 1 } },
+        limit: { by },
+        work: { replicas: [{ cpu }], loads: [] },
+      },
+    ]);
+  const { kind, reason } = leadOf(of("own", {}), of("other", costs), 0, { ratio: 0.2, low: 0.2, high: 0.2 });
+  expect(reason ?? kind).toBe(verdict);
+});

@@ -31,7 +31,7 @@ interface SharedFlags {
   "manager-replicas": number;
   /** The site or the number of the initial leader. */
   leader: string | number;
-  /** CPU costs for the simulator: a built-in name or a file. */
+  /** CPU costs for the simulator: a built-in name, a file, or "none". Network cards imply "measured". */
   costs: string;
   /** The file of a running cluster. */
   cluster: string;

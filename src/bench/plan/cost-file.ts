@@ -13,6 +13,8 @@ export interface CostFile {
   readonly borrowed?: boolean;
   /** This is true if `calibrate` wrote the file. It has then measured exactly the entries of `protocols`. */
   readonly calibrated?: true;
+  /** See `CostsUsed.implied`. */
+  readonly implied?: true;
   /** See `CostsUsed.offBy`. */
   readonly offBy?: number;
   /** The costs of every protocol. A kind of work that is not listed is free. */
@@ -54,6 +56,7 @@ export const costsUsed = (file: CostFile, protocol: Named, durability: Durabilit
   source: file.source,
   micros: costsOf(file, protocol, durability),
   ...(file.offBy !== undefined && { offBy: file.offBy }),
+  ...(file.implied && { implied: true }),
   ...(file.borrowed && { borrowed: true }),
   ...(file.calibrated && ownCostsOf(file, protocol) === undefined && { unmeasured: true }),
 });

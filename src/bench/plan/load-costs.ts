@@ -6,6 +6,7 @@ import { notice } from "../../sdk/text/notices.ts";
 import type { SubjectUse } from "./subject.ts";
 import { costKinds, ownCostsOf, type CostFile } from "./cost-file.ts";
 import { builtIn, fileOf } from "./catalog.ts";
+import { freeWork } from "./flags.ts";
 import { fields, nameField, readShaped } from "../../sdk/text/shaped.ts";
 
 const micros = z
@@ -43,7 +44,7 @@ export const costNames = (): string[] => [...builtIn("costs").keys()];
 
 /** Loads a built-in profile by name, or a file, for a run of these protocols. May throw a `UsageError`. */
 export const loadCosts = (spec: string, protocols: readonly Pick<SubjectUse, "name" | "aliasOf">[] = []): CostFile => {
-  const { calibration, checker, ...file } = readShaped(fileOf("--costs", spec, builtIn("costs")), shape);
+  const { calibration, checker, ...file } = readShaped(fileOf("--costs", spec, builtIn("costs"), [freeWork]), shape);
   // An unknown entry may be for a plug-in or an alias of another run, so it is no error.
   const known = [...listPlugins("protocol"), ...protocols.flatMap(({ name, aliasOf = name }) => [name, aliasOf])];
   const unknown = Object.keys(file.protocols).filter((name) => !known.includes(name));

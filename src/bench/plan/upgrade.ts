@@ -135,8 +135,8 @@ export const askedFor = (plan: Plan): string => {
   const modules = [...plugins, workload].map(({ spec, name, url }) =>
     url.startsWith("file:") && /^(\.|\/|file:)/.test(spec) ? url : name,
   );
-  // Older plans lack these marks, which change no number.
-  const prices = costs && { ...costs, borrowed: undefined, calibrated: undefined };
+  // These marks change no number, and older plans lack them.
+  const prices = costs && { ...costs, borrowed: undefined, calibrated: undefined, implied: undefined };
   // A later version may describe the same faults in other words.
   const faults = scenario && { ...scenario, summary: undefined };
   return JSON.stringify([flags.sort(([a], [b]) => (a < b ? -1 : 1)), modules, topology, faults, prices]);

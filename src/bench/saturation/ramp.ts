@@ -5,7 +5,7 @@
 import { UsageError } from "../../sdk/core/errors.ts";
 import { parseNumber } from "../../sdk/core/spelling.ts";
 import { maxRate } from "../plan/plan.ts";
-import { isSetIn, type RunFlags } from "../plan/flags.ts";
+import type { RunFlags } from "../plan/flags.ts";
 import { parseThreshold } from "../result/threshold.ts";
 import type { Ramp } from "./saturate.ts";
 
@@ -18,17 +18,11 @@ interface RampFlags {
 
 /** May throw a `UsageError`. */
 export const rampOf = (flags: RunFlags, { from, to, knee, thresholds }: RampFlags): Ramp => {
-  const simulated = flags.transport === "sim";
-  if (simulated && flags.costs === undefined && !isSetIn(flags, "nicMbps")) {
-    throw new UsageError(
-      "--transport sim: work takes no time there, and nothing saturates; allowed with --costs NAME|FILE or --set run.nicMbps=N",
-    );
-  }
   const first = numberIn("--from", from, 1, maxRate);
   return {
     flags,
     rule: { factor: numberIn("--knee", knee, 1.1, 1e6), thresholds: thresholds.map(parseThreshold) },
-    search: { from: first, to: numberIn("--to", to, first, maxRate), confirms: !simulated },
+    search: { from: first, to: numberIn("--to", to, first, maxRate), confirms: flags.transport !== "sim" },
   };
 };
 

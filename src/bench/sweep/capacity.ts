@@ -22,7 +22,8 @@ export function capacityWarning(jobs: readonly SweepJob[], measure?: string): st
   );
 }
 
-const isUnbounded = ({ transport, costs, topology, harness, scenario }: Plan): boolean =>
+/** Returns true if no CPU, link or card of the cluster has a finite capacity. */
+export const isUnbounded = ({ transport, costs, topology, harness, scenario }: Plan): boolean =>
   transport === "sim" &&
   costs === null &&
   topology?.mbps === undefined &&

@@ -6,13 +6,14 @@ import { notice } from "../../sdk/text/notices.ts";
 import { listPlugins } from "../../hosts/plugins/modules.ts";
 import { protocolSets } from "../../hosts/plugins/protocol-sets.ts";
 import { builtIn } from "../plan/catalog.ts";
+import { freeWork } from "../plan/flags.ts";
 import { topologyNames } from "../plan/topology.ts";
 
 /** The settings that may name a file, with their built-in names. */
 const builtInNames = new Map<string, () => readonly string[]>([
   ["topology", topologyNames],
   ["scenario", () => [...builtIn("scenarios").keys()]],
-  ["costs", () => [...builtIn("costs").keys()]],
+  ["costs", () => [freeWork, ...builtIn("costs").keys()]],
   ["workload", () => listPlugins("workload")],
   ["protocol", () => [...listPlugins("protocol"), ...listPlugins("yardstick"), ...protocolSets.keys()]],
   ["file", () => []],

@@ -4,6 +4,7 @@
  */
 import { settingName } from "../../sdk/core/setting.ts";
 import { listPlugins } from "../../hosts/plugins/modules.ts";
+import { freeWork } from "../plan/flags.ts";
 import type { Plan } from "../plan/planned.ts";
 import { harnessName, ownerOf } from "../plan/precedence.ts";
 import { isBuiltInName } from "../plan/protocols.ts";
@@ -15,6 +16,12 @@ const shared = ["batch", "requestTimeout", "ask", "arrivals", "outstanding", "ji
 
 /** `overridden` has the names that reached a plug-in instead of this built-in protocol or workload. */
 type StoredUse = PluginUse & { readonly overridden?: readonly string[] };
+
+/** Until 1.4.0, network cards implied no CPU costs. */
+export const withStatedCosts = (plan: Plan): Plan =>
+  plan.harness.nicMbps > 0 && !plan.costs
+    ? { ...plan, typed: { ...plan.typed, costs: plan.typed.costs ?? freeWork } }
+    : plan;
 
 /** Migrating a plan twice changes nothing, so a merged sweep may store the result. */
 export const withTodaysNames = (plan: Plan): Plan => {

@@ -5,9 +5,10 @@ setup: >-
   5 servers of 8 in one region of Google Cloud, e2-standard-8; each begins with a log of 5,000,000 entries of 8 bytes; 500 or 50,000
   proposals in flight from one client; throughput in windows of 5 s; one server, or three, replaced at once
 inferred:
-  - "bandwidth between two servers is not printed: our result is a range from 100 Mbit/s to 10 Gbit/s"
+  - "the bandwidth of a server is not printed: our result is a range from network cards of 100 Mbit/s to those of 10 Gbit/s"
   - "CPU: the costs are not printed; here they are the sample values of A. Charapko's model for Paxos (costs even)"
 differs:
+  - "Omni-Paxos has an election timeout of 10 s, because loading the state through a slow card would otherwise depose its first leader"
   - "new members get the executed state as a snapshot, not entry by entry: 40 MB, as much as 5,000,000 entries of 8 bytes"
   - "500 closed-loop clients that read: a read goes through the log like a write, and the state keeps its size. The first leader is not replaced"
   - "throughput in windows of 0.1 s: reduced as long as it is below nine tenths of what it was"
@@ -23,8 +24,8 @@ series:
     measure:
       kind: change
       of: reduced
-      inputs: [{ name: 100 Mbit/s, run: { topology: lan-100mbps } }, { name: 10 Gbit/s, run: { topology: lan-10gbps } }]
-    run: { protocol: omnipaxos }
+      inputs: [{ name: 100 Mbit/s, run: { topology: lan-100mbps, duration: 12s } }, { name: 10 Gbit/s, run: { topology: lan-10gbps } }]
+    run: { protocol: omnipaxos, set: { electionTimeout: 10000 } }
     points:
       - { at: one server, value: 15, readOffPlot: false, atMost: true, run: { scenario: replace-one, spares: 1 } }
       - { at: a majority, value: 15, readOffPlot: false, atMost: true, run: { scenario: replace-majority, spares: 3 } }
@@ -32,7 +33,7 @@ series:
     measure:
       kind: change
       of: reduced
-      inputs: [{ name: 100 Mbit/s, run: { topology: lan-100mbps } }, { name: 10 Gbit/s, run: { topology: lan-10gbps } }]
+      inputs: [{ name: 100 Mbit/s, run: { topology: lan-100mbps, duration: 32s } }, { name: 10 Gbit/s, run: { topology: lan-10gbps } }]
     run: { protocol: raft }
     points:
       - { at: one server, value: 55, readOffPlot: false, atMost: true, run: { scenario: replace-one, spares: 1 } }
@@ -41,7 +42,7 @@ series:
     measure:
       kind: change
       of: stall
-      inputs: [{ name: 100 Mbit/s, run: { topology: lan-100mbps } }, { name: 10 Gbit/s, run: { topology: lan-10gbps } }]
+      inputs: [{ name: 100 Mbit/s, run: { topology: lan-100mbps, duration: 32s } }, { name: 10 Gbit/s, run: { topology: lan-10gbps } }]
     run: { protocol: raft }
     points:
       - { at: a majority, value: 40, readOffPlot: false, atMost: true, run: { scenario: replace-majority, spares: 3 } }

@@ -2,6 +2,4 @@
 export interface Finding {
   readonly text: string;
   readonly exact: string;
-  /** This is set if the opening notices state it already, so that only `report --json` needs it. */
-  readonly isNotice?: boolean;
 }

@@ -136,7 +136,11 @@ test.each([
   [[1], [1, 2, 2, 4], 4],
   [[1, 2], [1, 2, 2], 1],
 ])("a ramp with accidents in steps %j tries the rates %j", async (broken, rates, rateOpsPerSec) => {
-  const ramp = { flags: flagsOf(), rule: { factor: 10, thresholds: [] }, search: { from: 1, to: 4, confirms: true } };
+  const ramp = {
+    flags: flagsOf({ costs: "even" }),
+    rule: { factor: 10, thresholds: [] },
+    search: { from: 1, to: 4, confirms: true },
+  };
   const openLoop = { offeredOpsPerSec: 1, arrived: 1, dropped: 0 };
   const runJobs = async ([job], finished) => {
     finished(job, live(0, { openLoop, ...had(broken.includes(job.index) && "suspended") }), {});

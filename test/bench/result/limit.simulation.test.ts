@@ -49,8 +49,8 @@ test.each([
   ["generator", { costs: join(folder, "slow-load.json"), set: ["cores=8"] }, { costs: join(folder, "slow-load.json") }],
   [
     "network",
-    { topology: "lan-100mbps", set: ["valueBytes=1024"] },
-    { topology: "lan-10gbps", set: ["valueBytes=1024"], ...brief },
+    { topology: "lan-100mbps", costs: "none", set: ["valueBytes=1024"] },
+    { topology: "lan-10gbps", costs: "none", set: ["valueBytes=1024"], ...brief },
   ],
 ])("a saturated %s yields to relief, but not to more clients", async (by, flags, relieved) => {
   const run = await measured(flags, 16);

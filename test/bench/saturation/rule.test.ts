@@ -1,5 +1,6 @@
 import { UsageError } from "paxbench";
 import { expect, test } from "vitest";
+import { planAt } from "../../../src/bench/saturation/saturate.ts";
 import { rampOf } from "../../../src/bench/saturation/ramp.ts";
 import { brokenBy, clientLimitOf, ruleText } from "../../../src/bench/saturation/rule.ts";
 import { parseThreshold } from "../../../src/bench/result/threshold.ts";
@@ -72,11 +73,21 @@ test.each([
   [{ to: "10" }, {}, /^--to 10: allowed: a number in 1000\.\.10000000$/],
   [{ knee: "low" }, {}, /^--knee low: allowed: a number in 1\.1\.\./],
   [{ thresholds: ["p99"] }, {}, /^--threshold p99: allowed: a metric/],
-  [{}, { transport: "sim" }, /^--transport sim: work takes no time there, and nothing saturates; allowed with --costs/],
 ])("a mistake is one line: %o %o", (given, flags, message) => {
   const typed = { from: "1000", to: "10000000", knee: "10", thresholds: [], ...given };
   expect(() => rampOf(flagsOf({ transport: "inproc", ...flags }), typed)).toThrow(UsageError);
   expect(() => rampOf(flagsOf({ transport: "inproc", ...flags }), typed)).toThrow(message);
+});
+
+test.each([
+  [{}, false],
+  [{ set: ["nicMbps=0"] }, false],
+  [{ costs: "none" }, false],
+  [{ costs: "even" }, true],
+  [{ topology: "lan-100mbps", costs: "none" }, true],
+])("something can saturate in a simulation with %j: %s", async (flags, saturates) => {
+  const planned = planAt(flagsOf({ transport: "sim", ...flags }), 1000, import.meta.dirname);
+  expect(await planned.then(() => "planned", String)).toMatch(saturates ? /^planned$/ : /nothing saturates/);
 });
 
 test("a failed step that latency limited is no saturation", () => {

@@ -7,7 +7,7 @@ import { noLatency, run } from "../../report/fixture.ts";
 import { simulation } from "../../support/kinds.ts";
 
 const ramp: Ramp = {
-  flags: flagsOf({ protocol: ["epaxos,raft"], transport: "sim", repeat: "1" }),
+  flags: flagsOf({ protocol: ["epaxos,raft"], transport: "sim", costs: "even", repeat: "1" }),
   rule: { factor: 10, thresholds: [] },
   search: { from: 1000, to: 1_000_000, confirms: false },
 };

@@ -57,6 +57,15 @@ it.each([
   expect(capacityWarning(sweepJobs(sweep))).toEqual(warning);
 });
 
+it.each([
+  [{}, "measured"],
+  [{ costs: "none" }, undefined],
+])("with %o, an unlimited card has the costs of the other cards: %s", async (flags, costs) => {
+  const { points } = await planned(["nicMbps=100,0"], { protocol: ["raft"], transport: "sim", ...flags });
+  expect(points[0]!.plan.costs?.name).toBe(costs);
+  expect(points[1]!.plan.costs).toEqual(points[0]!.plan.costs);
+});
+
 it("client-scaling has no warning, but would have one if it asked about throughput", async () => {
   const sweep = await planned([], { protocol: ["raft"] }, "client-scaling");
   expect(capacityWarning(sweepJobs(sweep), sweep.asked!.measure)).toBeNull();

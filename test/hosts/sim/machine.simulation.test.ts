@@ -5,7 +5,7 @@ import { describe, expect, test } from "vitest";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import { notesOn } from "../../../src/report/series/notes.ts";
 import { flagsOf } from "../../support/flags.ts";
-import { folderWith } from "../../support/saved.ts";
+import { folderWith, saved } from "../../support/saved.ts";
 import { simulatedResult } from "../../support/simulated-result.ts";
 import { sampled } from "../../support/wide.ts";
 
@@ -88,7 +88,9 @@ describe("network cards", () => {
     ["chain", [], false],
     ["raft", ["nicMbps=1000"], false],
   ])("whether %s with %j relies on separate links is %s", async (name, set, relies) => {
-    const flags = { ...large, protocol: [name], topology: "lan-100mbps", duration: "500ms", warmup: "200ms" };
+    const rttMs = [0, 1, 2, 3, 4].map((from) => [0, 1, 2, 3, 4].map((to) => (from === to ? 0 : 0.427)));
+    const links = saved(JSON.stringify({ sites: ["A", "B", "C", "D", "E"], rttMs, mbps: 100 }));
+    const flags = { ...large, protocol: [name], topology: links, duration: "500ms", warmup: "200ms" };
     const run = await resultOf({ ...flags, set: ["valueBytes=16KiB", ...set] });
     expect(run.limit!.by).toBe("network");
     const notes = notesOn([{ name, runs: [run] }]).filter(({ level }) => level === "assumption");

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { nextPoints } from "../../../src/report/findings/refinement.ts";
+import { refinedAxis } from "../../../src/report/series/sweep.ts";
 import { areTimes } from "../../../src/report/series/times.ts";
 import { csvOfTable } from "../../../src/report/tables/table.ts";
 import { decidedBy, run, sectionsOf, sourceOf } from "../fixture.ts";
@@ -64,3 +65,14 @@ test("a time has folded curves beside a longer list of numbers", () => {
     { key: "think", isFolded: true },
   ]);
 });
+
+test.each(["nicMbps", "cores"])(
+  "%s=0 is called unlimited, and no curve or crossing joins it to the least value",
+  (key) => {
+    const result = sweepOver(key, [10, 100, 0]);
+    const [{ answer, tables }] = sectionsOf(sourceOf(result));
+    expect(answer.parts[0].table.cells[0]).toEqual(["", "10", "100", "unlimited"]);
+    expect(csvOfTable(tables[0])).toContain("\n0,");
+    expect(refinedAxis(result)).toBeUndefined();
+  },
+);
