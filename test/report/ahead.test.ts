@@ -34,16 +34,10 @@ test("a protocol is not ahead of itself where its median is beside a step", simu
   for (const a of runs) for (const b of runs) expect(leads(siteP50Measure, a, b)).toBe(false);
 });
 
-test.each([
-  ["in lockstep", 1120, {}, false],
-  ["in lockstep", 1300, {}, true],
-  ["with pauses", 1120, { options: { think: 1 } }, true],
-  ["that are alone", 1120, { clientsPerSite: 1, clientSites: ["S7"] }, true],
-  ["at idle replicas", 1120, { work: { replicas: [{ cpu: 0.2 }] } }, true],
-])("whether clients %s are ahead with %i against 1000 ops/s", (_, rate, changes, expected) => {
-  const busy = { costs: { micros: { inputs: 0 } }, work: { replicas: [{ cpu: 0.9 }] }, ...changes };
-  const pair = [rate, 1000].map((throughputOpsPerSec, id) => run(id, { ...busy, throughputOpsPerSec }));
-  expect(leads(throughputMeasure, ...pair)).toBe(expected);
+test("busy simulated replicas need no larger lead than idle ones", () => {
+  const busy = { costs: { micros: { inputs: 0 } }, work: { replicas: [{ cpu: 0.9 }] } };
+  const pair = [1120, 1000].map((throughputOpsPerSec, id) => run(id, { ...busy, throughputOpsPerSec }));
+  expect(leads(throughputMeasure, ...pair)).toBe(true);
 });
 
 test("a run that leaves requests unanswered can be behind in latency, but not ahead", () => {

@@ -1,5 +1,4 @@
 /** The note below a section's title that explains which statistics its findings use, and what counts as a tie. */
-import { mayBeInLockstep } from "../../bench/result/caveats.ts";
 import { betweenRegions, hadSlowCores, notable, shownByOne, slowCoreError } from "../../bench/result/lead.ts";
 import { negligible } from "../../bench/result/metric.ts";
 import type { PairedRun } from "../../bench/result/paired-ratio.ts";
@@ -21,9 +20,6 @@ export function certainty(setting: Setting, key: string | null): string {
     most === 1
       ? `One run each, so there are no intervals; ${singleRule(setting, all)}.`
       : `Medians of ${range(counts)} runs [${spreadName(least)}]; ${repeatedRule(setting)}.`,
-    setting.runs.some(mayBeInLockstep)
-      ? `Simulated clients without pauses send in waves, so a lead must be ${percent(shownByOne)}, and may still be due to those waves.`
-      : "",
     setting.runs.some(hadSlowCores) ? `With slowed replicas a lead needs ${percent(slowCoreError)}.` : "",
     least === 1 && setting.runs.some(({ sampling, pairing }) => sampling && !pairing)
       ? "A difference within the sampling error of the requests is not decided, and may need a longer --duration."

@@ -14,7 +14,6 @@ test.each([
     { costs: { offBy: 0.15, micros: { inputs: 1 } }, limit: { by: "replica" } },
     ["level", "costs", "behind"],
   ],
-  ["clients in lockstep", { costs: { micros: {} }, work: { replicas: [{ cpu: 1 }] } }, ["level", "lockstep", "behind"]],
 ])("swapping two series mirrors their lead across the margin of %s", (_, conditions, verdicts) => {
   const templates = [0, 1].map((id) => run(id, conditions));
   const sample = (id: number, throughputOpsPerSec: number) =>

@@ -98,12 +98,15 @@ describe("network cards", () => {
   });
 });
 
-test("the seed does not choose the latency on busy disks, which exact syncs would move by a third", async () => {
-  const flags = { protocol: ["epaxos"], topology: "even-1ms", replicas: "3", durability: "fsync", duration: "1s" };
+// With exact times, these seeds differ by 33 % and by 7 %.
+test.each([
+  ["busy disks", { protocol: ["epaxos"], topology: "even-1ms", durability: "fsync", duration: "1s" }, "diskSync=5ms"],
+  ["a batching leader", { protocol: ["raft"], topology: "lan", costs: "even", clients: "4" }, "ask=leader"],
+])("the seed does not choose the latency of %s", async (_, flags, option) => {
   const means: number[] = [];
   for (const seed of "123456") {
-    const { latencyMs } = await resultOf({ ...flags, seed, warmup: "200ms", set: ["diskSync=5ms"] });
-    means.push(latencyMs.response.mean);
+    const run = await resultOf({ replicas: "3", warmup: "100ms", duration: "300ms", ...flags, seed, set: [option] });
+    means.push(run.latencyMs.response.mean);
   }
   expect(Math.max(...means) / Math.min(...means)).toBeLessThan(1.05);
 });
