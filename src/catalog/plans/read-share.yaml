@@ -10,7 +10,7 @@ run:
   clients: 20
   warmup: 1s
   duration: 2s
-  # With batches, the result would depend on how well the clients stay in lockstep and share commands.
+  # With batches, the result would depend on how many requests share a command.
   # Without short random pauses, requests can travel in waves, between which the leader is idle.
   set: { run.batch: 1, run.think: 0.05 }
 vary:
