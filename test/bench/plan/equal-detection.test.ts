@@ -33,6 +33,8 @@ test.each([
   [{ set: ["nicMbps=100"] }, 1000],
   [{ topology: "lan-100mbps" }, 1000],
   [{ topology: "even-400ms" }, 1000],
+  [{ topology: "even-20ms", set: ["packetLoss=0.05"] }, 500],
+  [{ topology: "even-120ms", set: ["packetLoss=0.05"] }, 1000],
   [{ topology: "even-300ms", set: ["jitter=60ms"] }, 1000],
   [{ topology: "even-300ms", set: ["timeoutScale=0.5"] }, 500],
 ])("with %j, a round of Omni-Paxos takes %d ms", async (flags, ms) => {
