@@ -249,7 +249,7 @@ describe("paxbench list", () => {
     expect(all.stdout).not.toMatch(/…$/m);
     const { stdout } = await runCommand(["list", "raft"], folder);
     expect(stdout).toMatch(/^protocols: .*\n {2}raft +Raft: .*\n {2}--set /s);
-    expect(stdout).toContain("--set preVote=false");
+    expect(stdout).toContain("--set preVote=true");
     expect(stdout).not.toContain("epaxos");
   });
 

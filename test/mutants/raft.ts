@@ -61,6 +61,8 @@ export const raft: readonly Mutant[] = [
       file: "test/protocols/raft/election.test.ts",
       test: "a candidate that gives up for the leader of its term does not vote again in that term",
     },
+    set: { preVote: "false", checkQuorum: "false" },
+    why: "without preVote and checkQuorum, with which elections are rare",
   },
   {
     id: "R-4",
