@@ -35,7 +35,7 @@ series:
       kind: change
       of: lost
       windowMs: 5000
-      inputs: [{ name: 100 Mbit/s, run: { topology: lan-100mbps, duration: 32s } }, { name: 10 Gbit/s, run: { topology: lan-10gbps } }]
+      inputs: [{ name: 100 Mbit/s, run: { topology: lan-100mbps, duration: 50s } }, { name: 10 Gbit/s, run: { topology: lan-10gbps } }]
     run: { protocol: raft }
     points:
       - { at: one server, value: 90, readOffPlot: false, atMost: true, run: { scenario: replace-one, spares: 1 } }

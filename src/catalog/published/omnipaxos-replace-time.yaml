@@ -33,7 +33,7 @@ series:
     measure:
       kind: change
       of: reduced
-      inputs: [{ name: 100 Mbit/s, run: { topology: lan-100mbps, duration: 32s } }, { name: 10 Gbit/s, run: { topology: lan-10gbps } }]
+      inputs: [{ name: 100 Mbit/s, run: { topology: lan-100mbps, duration: 50s } }, { name: 10 Gbit/s, run: { topology: lan-10gbps } }]
     run: { protocol: raft }
     points:
       - { at: one server, value: 55, readOffPlot: false, atMost: true, run: { scenario: replace-one, spares: 1 } }
@@ -42,7 +42,7 @@ series:
     measure:
       kind: change
       of: stall
-      inputs: [{ name: 100 Mbit/s, run: { topology: lan-100mbps, duration: 32s } }, { name: 10 Gbit/s, run: { topology: lan-10gbps } }]
+      inputs: [{ name: 100 Mbit/s, run: { topology: lan-100mbps, duration: 50s } }, { name: 10 Gbit/s, run: { topology: lan-10gbps } }]
     run: { protocol: raft }
     points:
       - { at: a majority, value: 40, readOffPlot: false, atMost: true, run: { scenario: replace-majority, spares: 3 } }
