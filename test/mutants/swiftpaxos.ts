@@ -198,6 +198,6 @@ export const swiftpaxos: readonly Mutant[] = [
     edits: [edit("catch-up", "    this.#fetchOverdue();\n", "")],
     caughtBy: ["converged"],
     bound: null,
-    schedule: inNormal("a follower fetches a lost request after two ticks, and keeps its paths"),
+    schedule: inNormal("a follower fetches a lost request after half an election timeout, and keeps its paths"),
   },
 ];

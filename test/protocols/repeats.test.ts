@@ -15,11 +15,20 @@ const workload = defineWorkload({
   create: ({ client }) => ({ next: () => ({ operation: { type: "put", key: `k${client}`, value }, shared: true }) }),
 });
 
-// The open requests take two seconds on a link, which is twice the protocols' timeouts.
+// The open requests take longer on a link than the protocols' timeouts.
 test.each([
-  { name: "pbft", protocol: pbft, replicas: 4, clientsPerSite: 2, mbps: 0.2, seconds: 30, leaders: 3 },
-  { name: "swiftpaxos", protocol: swiftpaxos, replicas: 3, clientsPerSite: 14, mbps: 1, seconds: 15, leaders: 1 },
-])("$name", simulation, ({ protocol, replicas, clientsPerSite, mbps, seconds, leaders }) => {
+  { name: "pbft", protocol: pbft, replicas: 4, clientsPerSite: 2, mbps: 0.2, seconds: 30, leaders: 3, relays: true },
+  {
+    name: "swiftpaxos",
+    protocol: swiftpaxos,
+    replicas: 3,
+    clientsPerSite: 14,
+    mbps: 0.5,
+    seconds: 15,
+    leaders: 1,
+    relays: false,
+  },
+])("$name", simulation, ({ protocol, replicas, clientsPerSite, mbps, seconds, leaders, relays }) => {
   const even = evenTopology(replicas, 100);
   const topology = { ...even, mbps: even.sites.map(() => even.sites.map(() => mbps)) };
   let [led, bytes] = [0, 0];
@@ -29,10 +38,10 @@ test.each([
     { led: () => led++, sent: (_now, _from, _to, frame) => (bytes += frame.length) },
   );
   const { completed } = recorder.counts;
-  // The leader's links carry every value, and a second copy of those from its own site's clients.
-  const capacity = (seconds * mbps * 1e6) / 8 / value.length / (1 + 1 / replicas);
+  // A link carries the values of one site's clients, and if the leader relays values, its links carry all of them too.
+  const capacity = (seconds * mbps * 1e6) / 8 / value.length / (Number(relays) + 1 / replicas);
   expect(violations).toEqual([]);
   expect(led).toBeLessThanOrEqual(leaders);
   expect(completed).toBeGreaterThan(0.75 * capacity);
-  expect(bytes).toBeLessThan(1.5 * completed * (replicas - 1) * value.length);
+  expect(bytes).toBeLessThan((Number(relays) + 0.5) * completed * (replicas - 1) * value.length);
 });
