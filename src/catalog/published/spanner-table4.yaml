@@ -7,7 +7,7 @@ inferred:
   - "a transaction writes one key in each participant, without conflicts. So the closed form is one command of 11 ms with one participant, and two with more"
 differs:
   - "each group has three nodes of its own. In the paper, more than 25 participants must share servers"
-  - "all commands take the same time, and the client sends them at no cost. So the slowest of 200 participants is no slower than one, whereas the paper's p99 for one participant is 75 ms"
+  - "all commands take about the same time, and the client sends them at no cost. So the slowest of 200 participants is hardly slower than one, whereas the paper's p99 for one participant is 75 ms"
   - "for the same reason, the paper's column of 99th percentiles is left out"
 tolerance: { share: 0.2, why: "the paper's standard deviations over ten runs are 7 to 20 % of these values" }
 unit: ms
