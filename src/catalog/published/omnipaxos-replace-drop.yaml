@@ -36,7 +36,7 @@ series:
       of: lost
       windowMs: 5000
       inputs: [{ name: 100 Mbit/s, run: { topology: lan-100mbps, duration: 50s } }, { name: 10 Gbit/s, run: { topology: lan-10gbps } }]
-    run: { protocol: raft }
+    run: { protocol: raft, set: { preVote: false, checkQuorum: false } }
     points:
       - { at: one server, value: 90, readOffPlot: false, atMost: true, run: { scenario: replace-one, spares: 1 } }
       - { at: a majority, value: 100, readOffPlot: false, atMost: true, note: "completely down", run: { scenario: replace-majority, spares: 3 } }

@@ -34,7 +34,7 @@ series:
       kind: change
       of: reduced
       inputs: [{ name: 100 Mbit/s, run: { topology: lan-100mbps, duration: 50s } }, { name: 10 Gbit/s, run: { topology: lan-10gbps } }]
-    run: { protocol: raft }
+    run: { protocol: raft, set: { preVote: false, checkQuorum: false } }
     points:
       - { at: one server, value: 55, readOffPlot: false, atMost: true, run: { scenario: replace-one, spares: 1 } }
       - { at: a majority, value: 120, readOffPlot: false, atMost: true, run: { scenario: replace-majority, spares: 3 } }
@@ -43,6 +43,6 @@ series:
       kind: change
       of: stall
       inputs: [{ name: 100 Mbit/s, run: { topology: lan-100mbps, duration: 50s } }, { name: 10 Gbit/s, run: { topology: lan-10gbps } }]
-    run: { protocol: raft }
+    run: { protocol: raft, set: { preVote: false, checkQuorum: false } }
     points:
       - { at: a majority, value: 40, readOffPlot: false, atMost: true, run: { scenario: replace-majority, spares: 3 } }
