@@ -61,6 +61,11 @@ export const conformance: readonly Mutant[] = [
       find: "term, lastLogIndex, lastLogTerm, transfer });",
       replace: "term, lastLogIndex, lastLogTerm: Math.max(lastLogTerm, this.syncedIn ?? 0), transfer });",
     },
+    {
+      file: "protocols/raft/extensions.ts",
+      find: "lastLogTerm: server.log.lastTerm,",
+      replace: "lastLogTerm: Math.max(server.log.lastTerm, server.syncedIn ?? 0),",
+    },
   ),
   takeover(
     "CS-4",
