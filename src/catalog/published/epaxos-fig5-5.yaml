@@ -5,7 +5,7 @@ setup: >-
   5 replicas in one EC2 cluster (0.4 ms round trip), open loop up to the highest throughput, no batching between replicas, replies
   after execution. Multi-Paxos and EPaxos are thrifty. A slow replica shares its machine with two busy loops
 inferred:
-  - "CPU: what a message costs is not printed. Here it is the same for all protocols, which share their code in the paper: the sample values of A. Charapko's model for Paxos (costs even). Ratios depend on which share of the work is receiving messages, not on how fast the machine is"
+  - "CPU: what a message costs is not printed. Here it is the same for all protocols, which share their code in the paper: the sample values of A. Charapko's model for Paxos (costs even-serial). Ratios depend on which share of the work is receiving messages, not on how fast the machine is"
   - "the speed of a slow replica is not printed. A simulated replica has one core, so beside two busy loops it gets a third of it (scenario leader-busy)"
   - "execution=hold: EPaxos executes each cycle of dependencies as a whole, and old commands go first, as in the paper"
 differs:
@@ -16,7 +16,8 @@ unit: ops/s
 x: replicas
 y: throughput
 relativeTo: "EPaxos 0 %"
-run: { topology: lan, replicas: 5, costs: even, clients: 100, warmup: 500ms, duration: 2s, set: { run.batch: 1, valueBytes: 16 } }
+# With turns that take all waiting inputs, requests can travel in waves, between which replicas are idle even with thousands of clients.
+run: { topology: lan, replicas: 5, costs: even-serial, clients: 100, warmup: 500ms, duration: 2s, set: { run.batch: 1, valueBytes: 16 } }
 series:
   - name: "EPaxos 0 %"
     measure: { kind: throughput }
