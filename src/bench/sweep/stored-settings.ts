@@ -17,9 +17,9 @@ const shared = ["batch", "requestTimeout", "ask", "arrivals", "outstanding", "ji
 /** `overridden` has the names that reached a plug-in instead of this built-in protocol or workload. */
 type StoredUse = PluginUse & { readonly overridden?: readonly string[] };
 
-/** Until 1.4.0, network cards implied no CPU costs. */
+/** Until 1.4.0, neither network cards nor a topology with a bandwidth implied CPU costs. */
 export const withStatedCosts = (plan: Plan): Plan =>
-  plan.harness.nicMbps > 0 && !plan.costs
+  (plan.harness.nicMbps > 0 || plan.topology?.mbps !== undefined) && plan.transport === "sim" && !plan.costs
     ? { ...plan, typed: { ...plan.typed, costs: plan.typed.costs ?? freeWork } }
     : plan;
 

@@ -66,6 +66,11 @@ it.each([
   expect(points[1]!.plan.costs).toEqual(points[0]!.plan.costs);
 });
 
+it("a topology without cards has the costs that those of another imply", async () => {
+  const { points } = await planned(["topology=lan,lan-100mbps"], { protocol: ["raft"], transport: "sim" });
+  expect(points.map(({ plan }) => plan.costs?.name)).toEqual(["measured", "measured"]);
+});
+
 it("client-scaling has no warning, but would have one if it asked about throughput", async () => {
   const sweep = await planned([], { protocol: ["raft"] }, "client-scaling");
   expect(capacityWarning(sweepJobs(sweep), sweep.asked!.measure)).toBeNull();
