@@ -16,7 +16,7 @@ test(
       mutants.find(({ id }) => id === "R-13")!, // a read is answered from the state of the replica that it reaches
       async (paxbench, folder) => {
         const { code, stdout } = await paxbench(
-          "run -p multipaxos --transport sim --conflict 0.5 --duration 400ms --warmup 0s --out stale",
+          "run -p multipaxos --transport sim --conflict 0.5 --duration 400ms --warmup 0s --out stale --verbose",
         );
         expect(code).toBe(1);
         expect(stdout).toMatch(/^ {2}the check linearizable failed: key "shared-key"/m);

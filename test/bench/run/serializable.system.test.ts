@@ -9,12 +9,12 @@ import { sampled } from "../../support/wide.ts";
 const folder = mkdtempSync(join(tmpdir(), "paxbench-serializable-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const base = { transport: "sim", topology: "even-20ms", partitions: 2, clients: 2 };
+const base = { transport: "sim", topology: "even-20ms", partitions: 2, clients: 2, duration: "1s" };
 let runs = 0;
 
 const runWith = async ({ set = {}, ...flags }) => {
   const out = join(folder, String(runs++));
-  const words = "run -p raft --duration 1s --warmup 0s --no-report --json".split(" ");
+  const words = "run -p raft --warmup 0s --no-report --json".split(" ");
   for (const [flag, value] of Object.entries({ ...base, ...flags, out }))
     if (value !== undefined) words.push(value === true ? `--${flag}` : `--${flag}=${value}`);
   for (const entry of Object.entries(set)) words.push("--set", entry.join("="));
@@ -25,7 +25,8 @@ const runWith = async ({ set = {}, ...flags }) => {
 const jumping = (jump) => {
   const scenario = join(folder, `${jump}.yaml`);
   writeFileSync(scenario, JSON.stringify({ name: "jump", steps: [{ at: "0s", clock: { replica: 1, jump } }] }));
-  return { scenario, "read-by": "snapshot" };
+  // A stale read needs a race, which some seeds do not have within a second.
+  return { scenario, "read-by": "snapshot", duration: "3s" };
 };
 
 const lists = { workload: "list-append", set: { keys: 2, readOnly: 0.5, epsilon: "20ms" } };
