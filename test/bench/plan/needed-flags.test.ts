@@ -54,7 +54,7 @@ describe("flags that were not given", () => {
     [{ scenario: "leader-crash", protocol: [node] }, undefined],
     [{ scenario: "ring", topology: "atlas-gcp-13", transport: "sim" }, "--replicas 5"],
     [{ scenario: "ring", topology: "atlas-gcp-13", replicas: "13" }, "--transport sim"],
-    [{ scenario: "replace-majority", topology: "lan-100mbps" }, "--replicas 5 --spares 3"],
+    [{ scenario: "replace-majority", topology: "lan-100mbps" }, "--replicas 5 --spares 3 --transport sim"],
   ])("follow %j", simulation, async (given, chosen) => {
     expect((await planned(given)).typed.chosen).toBe(chosen);
   });

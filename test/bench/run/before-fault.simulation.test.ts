@@ -7,7 +7,7 @@ import { afterAll, describe, expect, test } from "vitest";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import { runsOf } from "../../../src/bench/plan/planned.ts";
 import simulateTask from "../../../src/bench/run/simulate-task.ts";
-import { listPlugins } from "../../../src/hosts/plugins/modules.ts";
+import { builtInPlugin, listPlugins, loadProtocol } from "../../../src/hosts/plugins/modules.ts";
 import { flagsOf } from "../../support/flags.ts";
 import { raftAndEPaxos, sampled } from "../../support/wide.ts";
 
@@ -40,7 +40,10 @@ sampled(
   raftAndEPaxos,
 )("%s", (protocol) => {
   test.each(situations)("serves its clients alike until the first fault, %s", async (_, faultMs, situation) => {
-    const flags = { ...situation, protocol: [protocol], duration: `${faultMs + 50}ms` };
+    // A crash would otherwise shorten the timer of a protocol that suspects late.
+    const { electionTimeout } = (await loadProtocol(builtInPlugin("protocol", protocol))).options;
+    const set = [...(situation.set ?? []), ...(electionTimeout ? [`electionTimeout=${electionTimeout.default}`] : [])];
+    const flags = { ...situation, set, protocol: [protocol], duration: `${faultMs + 50}ms` };
     const steps = `[{ at: ${faultMs}ms, crash: 0 }, { at: ${faultMs + 20}ms, restart: 0 }]`;
     const plain = await eventsOf(flags);
     const faulty = await eventsOf({ ...flags, scenario: saved("scenario.yaml", `{ name: late, steps: ${steps} }`) });
