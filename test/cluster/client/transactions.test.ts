@@ -124,7 +124,8 @@ describe("without conflicts, a client beside the leaders waits for", () => {
 test("transactions that all want the same keys neither deadlock nor starve", simulation, () => {
   const outcome = run(raft, {
     ...using(bank, { accounts: "6", audits: "0.2", crossGroup: "1" }),
-    duration: 10 * second,
+    // Only about one transaction in 200 is retried.
+    duration: 40 * second,
   });
   expect(outcome).toMatchObject(correct);
   expect(Math.min(outcome.audits, outcome.retries, outcome.lockWaits)).toBeGreaterThan(0);
