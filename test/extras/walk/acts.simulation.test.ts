@@ -15,7 +15,15 @@ const protocol = await loadProtocol(resolvePlugin("protocol", "raft", "."));
 const workload = await loadWorkload(resolvePlugin("workload", "mixed", "."));
 const settings = {
   protocol,
-  options: parseOptions<object>("raft", protocol.options, new Map()),
+  // The tests count terms, which these two options keep from rising.
+  options: parseOptions<object>(
+    "raft",
+    protocol.options,
+    new Map([
+      ["preVote", "false"],
+      ["checkQuorum", "false"],
+    ]),
+  ),
   workload,
   workloadOptions: parseOptions<object>("mixed", workload.options, new Map()),
   replicas: 5,

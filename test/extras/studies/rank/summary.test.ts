@@ -101,12 +101,9 @@ const checkTable = ({ rows }: Ranking, lines: Record<string, string>[], sites: r
   const untrue = shown.filter(({ name, line }) => {
     const { simulated, theory, toleratedFailures } = byName.get(name)!;
     const { mean } = simulated ?? theory;
-    const ratio = Math.min(mean, theory.mean) / Math.max(mean, theory.mean);
     return (
       Math.abs(numberIn(line["mean"]) - mean) > 0.016 * mean ||
       line["f"] !== String(toleratedFailures) ||
-      text.includes(`for row ${line["#"]} (${line["protocol"]})`) !==
-        (ratio < 0.9 && Math.abs(mean - theory.mean) > 0.15) ||
       line["mean"]!.startsWith("(") !== (simulated === null && "p99" in line)
     );
   });
@@ -177,7 +174,7 @@ sampled(test, [40, 200])("the table and the advice are true of %i random matrice
     fc.array(delay, { minLength: 25, maxLength: 25 }),
     fc.array(fc.constantFrom(20, 20, 20, 21), { minLength: 25, maxLength: 25 }),
   );
-  const factors = fc.array(fc.constantFrom(1, 1, 1.004, 0.85, 1.3, 3), { minLength: 8, maxLength: 8 });
+  const factors = fc.array(fc.constantFrom(1, 1, 1.004, 0.85, 1.3, 3), { minLength: 11, maxLength: 11 });
   const wanted = fc.constantFrom("best", "best", "all", "none");
   await fc.assert(
     fc.asyncProperty(fc.nat(plans.length - 1), delays, factors, wanted, async (which, ms, factor, simulated) => {

@@ -17,6 +17,9 @@ const timeouts = (least: number, spread: number): string[] => [
   `electionTimeout=${least}`,
   `electionSpread=${spread}`,
   `heartbeat=${least / 2}`,
+  // The published figure has the elections of the paper.
+  "preVote=false",
+  "checkQuorum=false",
 ];
 
 it(
