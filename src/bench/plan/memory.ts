@@ -30,10 +30,17 @@ const memoryOfRecords = (plan: Plan): number => {
   return holdersOf(plan) * (copies * bytes + keys * keyBytes);
 };
 
+export const valueBytesOf = ({ workload }: Plan): number => Number(workload.options["valueBytes"]) || 0;
+
+/** Large values fill the log and the buffers of a live replica. With 4 KiB, each took about this much more under load. */
+const memoryOfValues = (plan: Plan): number =>
+  plan.transport === "sim" ? 0 : holdersOf(plan) * 220 * mebibyte * Math.min(1, valueBytesOf(plan) / 4096);
+
 /** Estimates the bytes of one cluster under load, without those of the command and of a simulation's thread. */
 export const memoryOf = (plan: Plan, generators = 1): number =>
   (layoutOf(plan).nodes + generators) * nodeBytes[plan.transport] +
   (historyOf(plan) === true ? historyBytes : 0) +
+  memoryOfValues(plan) +
   memoryOfRecords(plan);
 
 /** The estimate can be twice the real need, so this variable turns the refusal off. It is no flag, because it changes no result. */

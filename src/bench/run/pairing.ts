@@ -2,7 +2,7 @@
 import { usableMemory } from "../../hosts/runtime/coordinator/machine.ts";
 import { createRandom, shuffled } from "../../sdk/core/random.ts";
 import { generatorsOf } from "../plan/generators.ts";
-import { memoryOf } from "../plan/memory.ts";
+import { memoryOf, valueBytesOf } from "../plan/memory.ts";
 import type { Job } from "./job.ts";
 import { clusterKeyOf } from "./warm-clusters.ts";
 
@@ -63,8 +63,8 @@ export const pairedGroups = (jobs: readonly Job[], limit = memoryLimit()): Compa
 const curvesOf = (comparisons: readonly Comparison[]): Comparison[][] => {
   const keyOf = (one: Comparison) => (clusterKeyOf(one.baseline) === null ? one : jobsIn(one).map(clusterKeyOf).join());
   return [...Map.groupBy(comparisons, keyOf).values()].map((curve) => {
-    const largest = Math.max(...curve.map(valueBytesOf));
-    const rising = curve.filter((one) => valueBytesOf(one) === largest).sort((a, b) => loadOf(a) - loadOf(b));
+    const largest = Math.max(...curve.map(sizeOf));
+    const rising = curve.filter((one) => sizeOf(one) === largest).sort((a, b) => loadOf(a) - loadOf(b));
     const first = rising[Math.floor((rising.length - 1) / 2)]!;
     return [first, ...curve.filter((one) => one !== first)];
   });
@@ -72,7 +72,7 @@ const curvesOf = (comparisons: readonly Comparison[]): Comparison[][] => {
 
 const loadOf = ({ baseline: { plan } }: Comparison): number => plan.openLoop?.rate ?? plan.clientsPerSite;
 
-const valueBytesOf = ({ baseline: { plan } }: Comparison): number => Number(plan.workload.options["valueBytes"]) || 0;
+const sizeOf = ({ baseline }: Comparison): number => valueBytesOf(baseline.plan);
 
 /** If a point has more protocols than fit, the first one runs beside each part of them. */
 const comparisonsOf = (point: readonly Job[], limit: number): Comparison[] => {

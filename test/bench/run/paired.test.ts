@@ -110,6 +110,12 @@ describe("groups", async () => {
     return sweepJobs(await planSweep({ flags: given, typed: new Set(["repeat", ...Object.keys(flags)]), vary }, "."));
   };
 
+  it("hold fewer clusters if the values are large", async () => {
+    const groups = pairedGroups(await overTcp({ replicas: "5" }, "valueBytes=16,4096"), 2 ** 32);
+    const sizes = groups.map((group) => `${group[0].baseline.varied.valueBytes}: ${group.flatMap(jobsIn).length}`);
+    expect(new Set(sizes)).toEqual(new Set(["16: 4", "4096: 2"]));
+  });
+
   it.each([1, 2 ** 31, 2 ** 40])(
     "within %i bytes start processes only for the middle load of a curve, with its largest values",
     async (limit) => {
