@@ -1,11 +1,13 @@
 /** Reads the printed ranking as a user does, and checks that its table, its rows and its advice agree. */
 import * as fc from "fast-check";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { readNames } from "../../../../src/report/series/names.ts";
 import { rankSummary } from "../../../../src/extras/studies/rank/summary.ts";
 import { rank, type Ranking } from "../../../../src/extras/studies/rank/rank.ts";
 import type { Row } from "../../../../src/extras/studies/rank/row.ts";
-import type { Simulate } from "../../../../src/extras/studies/rank/simulations.ts";
+import { candidatesOf } from "../../../../src/extras/studies/rank/candidates.ts";
+import { Goal } from "../../../../src/extras/studies/rank/target.ts";
+import { type Simulate, Simulations } from "../../../../src/extras/studies/rank/simulations.ts";
 import type { RunFlags } from "../../../../src/bench/plan/flags.ts";
 import { planOf } from "../../../../src/bench/plan/plan.ts";
 import type { Plan } from "../../../../src/bench/plan/planned.ts";
@@ -234,4 +236,16 @@ test("advice warns of local reads, and there is none after a failed check or wit
   expect(await adviceAfter(scaled(forms, () => 1, { violations: [{ check: "ledger", detail: "lost" }] }))).toEqual([]);
   expect(await adviceAfter(() => Promise.resolve(false))).toEqual([]);
   expect(await adviceAfter(scaled(forms, () => 0))).toContain("No run got a reply at every site.");
+});
+
+test.each([
+  ["latency", 2],
+  ["network", 1],
+] as const)("a run with few samples and cards, limited by %s, is simulated %i times", async (by, times) => {
+  const plan = await planFor({ protocol: ["epaxos"], sites: regions });
+  const changes = { cards: true, limit: { by, detail: "" } } as Partial<RunResult>;
+  const simulate = vi.fn<Simulate>(scaled(await byClosedForm(plan, ["log"]), () => 1, changes));
+  const candidates = await candidatesOf([plan], ["log"], new Goal("mean", plan.thresholds), undefined, undefined);
+  await new Simulations(simulate, 1).run(candidates);
+  expect(simulate).toHaveBeenCalledTimes(times);
 });
