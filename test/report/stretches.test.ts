@@ -48,7 +48,7 @@ function answerTo(table, measure, versus) {
         throughputOpsPerSec: value,
         conflictRate: { nominal: conflict, measured: conflict },
       };
-      return { ...one, ...rates, workload: { name: "conflict", conflict }, latencyMs, sites };
+      return { ...one, ...rates, workload: { name: "conflict", conflict }, latencyMs, sites, paths: null };
     }),
   );
   const result = decidedBy(measure, runs);

@@ -50,6 +50,21 @@ export const samplingOf = (latencies: Histogram, sharedFor: Micros | null = null
 
 const inMs = (micros: number): number => Math.round(micros) / 1000;
 
+/**
+ * Returns the factor by which another seed may move a figure of a run, beyond the sampling error of its requests.
+ *
+ * If nearly all requests conflict and no leader orders them, clients without pauses keep the rhythm in which they
+ * began. The requests of a run then agree with each other, and say nothing of the other rhythms. The factors cover
+ * what six seeds showed with 3 to 9 replicas and 1 to 30 clients per site.
+ */
+export const rhythmErrorOf = (run: RunResult, isTail: boolean): number => {
+  const { openLoop, options, paths, leaders, conflictRate } = run;
+  if (openLoop || options["think"] || !paths || leaders?.length) return 1;
+  // Rhythms differ less if every command takes the slow path in all of them.
+  if (paths.fastRate < 0.1) return isTail ? 1.4 : 1.2;
+  return (conflictRate?.nominal ?? 0) >= 0.9 ? 2 : 1;
+};
+
 /** Returns the run with its throughput and response latencies at their lower bounds, and at their upper bounds. */
 export const extremesOf = (run: RunResult): [low: RunResult, high: RunResult] => [atBound(run, 0), atBound(run, 1)];
 

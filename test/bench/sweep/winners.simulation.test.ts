@@ -78,12 +78,6 @@ async function reversals(name: string, vary: string[] = [], typed: Partial<RunFl
 
 const pair = ["raft", "epaxos"];
 
-/**
- * This is a known fault. Without disks, costs or jitter, Atlas' clients of one key keep the rhythm in which they began.
- * Its p99 is 170 to 225 ms depending on the seed, and a leader's is 201 ms. Delete this exception together with the fault.
- */
-const rhythmOfAtlas = /^(?:atlas beats \w+|\w+ beats atlas) in worst-site-p99 at \{"conflict":1\}/;
-
 // These points lie near a change of the winner. Raft stands for the leaders, except in elections.
 test.each<[string, string[], Partial<RunFlags>]>([
   ["conflict-rate", ["conflict=0.1,0.5,1"], { protocol: [...pair, "atlas", "chain"] }],
@@ -91,9 +85,7 @@ test.each<[string, string[], Partial<RunFlags>]>([
   ["failover", ["conflict=1"], { protocol: [...pair, "omnipaxos"], repeat: "5" }],
   ["slow-replica", ["scenario=follower-always-slow"], { protocol: pair, repeat: "1" }],
 ])("no winner of %s turns into a loser", { ...wide, timeout }, async (name, vary, typed) => {
-  const found = await (isWhole ? reversals(name) : reversals(name, vary, typed));
-  expect(found.filter((each) => !rhythmOfAtlas.test(each))).toEqual([]);
-  expect(found.some((each) => rhythmOfAtlas.test(each))).toBe(name === "conflict-rate");
+  expect(await (isWhole ? reversals(name) : reversals(name, vary, typed))).toEqual([]);
 });
 
 test("a winner does turn into a loser if slow-replica measures the onset", { ...wide, timeout }, async () => {
@@ -102,4 +94,21 @@ test("a winner does turn into a loser if slow-replica measures the onset", { ...
     repeat: "1",
   });
   expect(found).toContainEqual(expect.stringMatching(/^raft beats epaxos in worst-site-p99/));
+});
+
+test.each([
+  ["epaxos5-aws-2020", "5"],
+  ["even-20ms", "3"],
+])("on one hot key, no seed contradicts the verdict of another in %s", { timeout }, async (topology, replicas) => {
+  const protocol = ["atlas", "epaxos", "tempo", "raft"];
+  const pairs = [];
+  for (const seed of ["1", "2", "3", "4", "5", "6"])
+    pairs.push(
+      ...(await pairsOf(
+        flagsOf({ protocol, transport: "sim", topology, replicas, conflict: "1", duration: "4s", seed }),
+      )),
+    );
+  const lost = new Set(pairs.filter(({ loses }) => loses).map(({ claim }) => claim));
+  expect(lost.size).toBeGreaterThan(0);
+  expect(pairs.filter(({ claim, wins }) => wins && lost.has(claim))).toEqual([]);
 });
