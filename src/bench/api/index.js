@@ -17,16 +17,18 @@ import { UsageError } from "../../sdk/core/usage-error.js";
 /** @typedef {import("./options.ts").SweepOptions} SweepOptions */
 /** @typedef {import("../result/result.ts").ResultFile} ResultFile */
 /** @typedef {import("../result/result.ts").RunResult} RunResult */
+/** @typedef {ResultFile & { readonly folder: string }} Result */
 
 export { UsageError };
 
 /**
- * Does what `paxbench run` does, and returns the content of `result.json`. A failed check, a missed threshold or a lack
- * of replies is part of the result. Rejects with a `UsageError` for bad input, with the signal's reason after an abort, and with an
+ * Does what `paxbench run` does, and returns the content of `result.json` with the absolute path of its `folder`.
+ * A failed check, a missed threshold or a lack of replies is part of the result.
+ * Rejects with a `UsageError` for bad input, with the signal's reason after an abort, and with an
  * `Error` if a run could not finish.
  *
  * @param {RunOptions} options
- * @returns {Promise<ResultFile>}
+ * @returns {Promise<Result>}
  */
 export function run(options) {
   return execute("run", options);
@@ -36,7 +38,7 @@ export function run(options) {
  * Does what `paxbench sweep` does. It returns and rejects as `run` does.
  *
  * @param {SweepOptions} options
- * @returns {Promise<ResultFile>}
+ * @returns {Promise<Result>}
  */
 export function sweep(options) {
   return execute("sweep", options);
@@ -50,7 +52,7 @@ const verdicts = [0, 1, 3];
 /**
  * @param {string} command
  * @param {RunOptions | SweepOptions} options
- * @returns {Promise<ResultFile>}
+ * @returns {Promise<Result>}
  */
 async function execute(command, options) {
   if (!isRecord(options))
@@ -61,7 +63,7 @@ async function execute(command, options) {
   const args = Object.entries({ ...flags, json: true, quiet: true }).flatMap(argumentsOf);
   // The command ends cleanly when its stdin closes (see onInterrupt), which also happens if this process is killed.
   const child = spawn(process.execPath, [launcher, command, ...args], {
-    env: { ...process.env, PAXBENCH_ENDS_WITH_STDIN: "1" },
+    env: { ...process.env, PAXBENCH_ENDS_WITH_STDIN: "1", PAXBENCH_NAMES_FOLDER: "1" },
   });
   const abort = () => void child.stdin.destroy();
   signal?.addEventListener("abort", abort);
@@ -74,7 +76,7 @@ async function execute(command, options) {
   if (code === badUsage) throw new UsageError(stderr.match(/(?<=^paxbench: )(?!incomplete:).*/gm)?.at(-1) ?? stderr);
   // A plug-in may have printed something before the result.
   const start = stdout.lastIndexOf('{\n  "schema"');
-  /** @type {ResultFile | null} */
+  /** @type {Result | null} */
   const result = verdicts.includes(code) && start >= 0 ? JSON.parse(stdout.slice(start)) : null;
   if (result?.incomplete === false) return result;
   throw new Error(`paxbench ${command} did not finish (${killedBy ?? `exit code ${code}`})\n${stderr}`.trim());

@@ -19,7 +19,7 @@ test("run returns the result, also if a threshold is missed, and leaves the proc
   const [before, out] = [state(), join(folder, "run")];
   const options = { set: { reads: 0.5 }, "read-by": "index", threshold: "throughput<1", history: false } as const;
   const result = await run({ ...short, ...options, protocol: ["raft", "omnipaxos"], clients: 1, out });
-  expect(result).toEqual(stored(out));
+  expect(result).toEqual({ ...stored(out), folder: out });
   const common = { readBy: "index", clientsPerSite: 1, workload: { reads: 0.5 }, thresholds: [{ held: false }] };
   expect(result.runs).toMatchObject(["raft", "omnipaxos"].map((protocol) => ({ protocol, ...common })));
   expect([state(), existsSync(join(out, "report.html"))]).toEqual([before, false]);
@@ -27,7 +27,8 @@ test("run returns the result, also if a threshold is missed, and leaves the proc
 
 test("sweep takes lists and ranges", async () => {
   const vary = { conflict: [0, 1], clients: "1..2" };
-  const { runs } = await sweep({ ...short, protocol: "raft", vary, out: join(folder, "sweep") });
+  const { runs, folder: out } = await sweep({ ...short, protocol: "raft", vary, out: join(folder, "sweep") });
+  expect(existsSync(join(out, runs[0].files.histograms.response))).toBe(true);
   expect(runs.map(({ varied }) => Object.values(varied!).join())).toEqual(["0,1", "0,2", "1,1", "1,2"]);
 });
 
