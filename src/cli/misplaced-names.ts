@@ -50,7 +50,7 @@ export function unknownCommand(name: string, rest: readonly string[]): string {
 
 /** No command accepts these two ways to write a range. */
 function misspeltRange(flag: string, value: string): string | undefined {
-  if (["clients", "replicas", "partitions", "rate", "seed"].includes(flag) && /^\d+-\d+$/.test(value))
+  if (["clients", "total-clients", "replicas", "partitions", "rate", "seed"].includes(flag) && /^\d+-\d+$/.test(value))
     return `--${flag} ${value}: a range has two dots, as in paxbench sweep --${flag} ${value.replace("-", "..")}`;
   const [, last = 0] = /^\d+(?:\.\.|-)(\d+)(?::\d+)?$/.exec(value) ?? [];
   return flag === "conflict" && Number(last) > 1

@@ -47,6 +47,8 @@ interface SharedFlags {
   conflict: number;
   /** The number of clients per site. */
   clients: number;
+  /** The number of clients at all sites together. It excludes `clients`. */
+  "total-clients": number;
   /** Operations per second in an open loop. Without it the loop is closed. */
   rate: number;
   duration: string;

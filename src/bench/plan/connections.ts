@@ -4,7 +4,7 @@ import { linux, type Kernel } from "../../hosts/runtime/coordinator/machine.ts";
 import { UsageError } from "../../sdk/core/errors.ts";
 import { NeedsFlags } from "./flags.ts";
 import { askOf } from "./per-protocol.ts";
-import { layoutOf, type Plan, type Transport } from "./planned.ts";
+import { clientKeyOf, clientsOf, layoutOf, type Plan, type Transport } from "./planned.ts";
 import { isProtocol } from "./subject.ts";
 
 const flag = "--set connections=per-client";
@@ -43,10 +43,10 @@ export const refuseConnections = (plan: Plan, kernel: Kernel = linux): void => {
 
 /** Counts the connections that are certain. If the clients of chains or partitions need more, their node refuses the run before its load. */
 const refuseTooMany = (plan: Plan, kernel: Kernel): void => {
-  const { harness, protocols, scenario, replicas, clientsPerSite } = plan;
+  const { harness, protocols, scenario, clientsPerSite, totalClients } = plan;
   const { nodes } = layoutOf(plan);
   const generators = harness.generators || 1;
-  const clients = replicas * clientsPerSite;
+  const [{ clients }, key] = [clientsOf(plan), clientKeyOf(plan)];
   const askAll = scenario !== null || protocols.some(({ multicast }) => multicast);
   const askOne = protocols.some((protocol) => askOf(harness, protocol) === "leader");
   const atReplica = askAll || askOne ? clients : clientsPerSite;
@@ -58,6 +58,6 @@ const refuseTooMany = (plan: Plan, kernel: Kernel): void => {
   ] as const)
     if (needed > limit.connections)
       throw new UsageError(
-        `--clients ${clientsPerSite} with ${flag}: ${where} needs ${needed} connections, but ${limit.name} allows ${limit.connections}; use fewer --clients`,
-      ).about("clients", "connections");
+        `--${key} ${totalClients ?? clientsPerSite} with ${flag}: ${where} needs ${needed} connections, but ${limit.name} allows ${limit.connections}; use fewer --${key}`,
+      ).about(key, "connections");
 };

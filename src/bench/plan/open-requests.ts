@@ -1,7 +1,7 @@
 /** Chooses how many requests the clients of an open loop may keep open. A limit that the user has set stays. */
 import { maxClients } from "../../hosts/runtime/client-numbers.ts";
 import { harnessOptions, maxOutstanding } from "./harness-options.ts";
-import { layoutOf, type Plan } from "./planned.ts";
+import { clientsOf, layoutOf, type Plan } from "./planned.ts";
 import { harnessName, harnessSettings } from "./precedence.ts";
 import { timeoutScaleFor } from "./replica-cpu.ts";
 import { parseSettings } from "../../sdk/core/setting.ts";
@@ -11,10 +11,10 @@ const [maxOpen, maxLiveOverload] = [2 ** 17, 2 ** 14];
 
 /** Returns the limit at which clients drop nothing while replies take up to `latencyMs`, or null if the user has set one. */
 const limitFor = (plan: Plan, latencyMs: number, most: number): number | null => {
-  const { typed, protocols, workload, topology, replicas, clientsPerSite, harness, openLoop } = plan;
+  const { typed, protocols, workload, harness, openLoop } = plan;
   if (openLoop === null || harnessSettings(parseSettings(typed.set), protocols, workload).has("outstanding"))
     return null;
-  const clients = (topology?.clients?.length ?? replicas) * clientsPerSite;
+  const { clients } = clientsOf(plan);
   // Little's law gives the mean number of open requests. Twice that leaves room for bursts.
   const needed = (2 * openLoop.rate * latencyMs) / 1000;
   const allowed = Math.floor(Math.min(needed, most, maxClients / layoutOf(plan).ranges) / clients);

@@ -8,7 +8,7 @@ import { maxClients } from "../../hosts/runtime/client-numbers.ts";
 import type { RunFlags } from "./flags.ts";
 import { wholeNumber } from "./flag-values.ts";
 import { refusalOf } from "./hosts.ts";
-import type { Plan } from "./planned.ts";
+import { clientsOf, type Plan } from "./planned.ts";
 import { rangesOf } from "./splits.ts";
 import { unfit } from "./unfit.ts";
 
@@ -34,7 +34,7 @@ export const partitionFlagsOf = (
 export const partitioningOf = async (
   plan: Plan,
 ): Promise<(Partitioning & { readonly areSpanned: boolean }) | undefined> => {
-  const { typed, cluster, replicas, topology, openLoop, seed } = plan;
+  const { typed, cluster, replicas, openLoop, seed } = plan;
   const running = cluster?.config.partitioning;
   const wanted = running ? { ...running, count: running.splits.length + 1 } : partitionFlagsOf(typed, replicas);
   if (wanted === undefined) return undefined;
@@ -52,8 +52,7 @@ export const partitioningOf = async (
     );
   if (running === undefined)
     for (const { name, url, options } of plan.protocols) await requireManager(url, options, managers, name);
-  const sites = topology?.clients?.length ?? replicas;
-  const clients = sites * plan.clientsPerSite;
+  const { clients, sites } = clientsOf(plan);
   if (clients * (openLoop?.outstanding ?? 1) * count > 8 * maxClients)
     throw new UsageError(
       `${flag}: each of ${clients * (openLoop?.outstanding ?? 1)} sessions has a part in every range; allowed: ${8 * maxClients} parts in all`,
@@ -61,7 +60,7 @@ export const partitioningOf = async (
   const workload = await loadWorkload(plan.workload.url);
   const workloadOptions = withFiles(workload, plan.workload.options);
   // A run has keys of its own, so even on a running cluster it chooses which of them go to which range.
-  const load = { workload, workloadOptions, clients, sites, seed };
+  const load = { workload, workloadOptions, clients, sites: sites.length, seed };
   const ranges = rangesOf(load, count, running && `${flag}, which has ${count} partitions`);
   return { ...running, ...ranges, spread, managers };
 };

@@ -8,7 +8,7 @@ import type { Durability } from "../../hosts/runtime/node/settings.ts";
 import { isFailure, type Scenario } from "../../cluster/faults/scenario.ts";
 import { Layout, type Partitioning } from "../../cluster/group/layout.ts";
 import type { Spread } from "../../cluster/network/closed-forms.ts";
-import type { Topology } from "../../cluster/network/topology.ts";
+import { clientSites, type Topology } from "../../cluster/network/topology.ts";
 import type { ClusterConfig } from "../../hosts/runtime/processes/config.ts";
 import type { Preload } from "../../hosts/plugins/demand.ts";
 import { askOf, splitOf } from "./per-protocol.ts";
@@ -17,7 +17,7 @@ import type { PluginUse, SubjectUse } from "./subject.ts";
 import type { HarnessOptions } from "./harness-options.ts";
 import type { RunFlags } from "./flags.ts";
 import type { Threshold } from "../result/threshold.ts";
-import type { LoadSettings } from "../../cluster/client/load-settings.ts";
+import { clientsOver, type LoadSettings } from "../../cluster/client/load-settings.ts";
 import type { TransactionSettings } from "../../cluster/client/transactions/settings.ts";
 import type { Workload } from "../../sdk/core/workload.ts";
 
@@ -44,7 +44,10 @@ export interface Plan {
   readonly partitioning?: Partitioning;
   /** This is absent in a run without transactions. */
   readonly transactions?: PlannedTransactions;
+  /** With `totalClients`, this is the most that a site has. */
   readonly clientsPerSite: number;
+  /** This is absent without `--total-clients`. */
+  readonly totalClients?: number;
   /** This is null for a closed loop. */
   readonly openLoop: (OpenLoopSettings & { readonly autoOutstanding?: true }) | null;
   /** With `untilSteady`, this is the longest that the warm-up may take. */
@@ -155,6 +158,16 @@ export const machineOf = ({ typed, workload }: Plan): string | undefined =>
 
 export const layoutOf = (plan: Plan): Layout => new Layout({ ...plan, replicas: plan.replicas + plan.spares });
 
+type Loaded = Pick<Plan, "topology" | "replicas" | "clientsPerSite" | "totalClients">;
+
+/** Returns the number of clients, and the sites that have any. */
+export const clientsOf = (plan: Loaded): ReturnType<typeof clientsOver> =>
+  clientsOver(plan.topology ? clientSites(plan.topology, plan.replicas) : [...Array(plan.replicas).keys()], plan);
+
+/** Returns the name of the flag that has given the number of clients. */
+export const clientKeyOf = ({ totalClients }: Pick<Plan, "totalClients">): "clients" | "total-clients" =>
+  totalClients === undefined ? "clients" : "total-clients";
+
 /** The plan must have a topology. */
 export const spreadOf = ({ topology, replicas, initialLeader: leader, harness }: Plan, use: SubjectUse): Spread => ({
   topology: topology!,
@@ -179,6 +192,7 @@ export const loadSettingsOf = (plan: Plan, run: PlannedRun): LoadSettings => ({
   partitioning: plan.partitioning,
   transactions: plan.transactions,
   clientsPerSite: plan.clientsPerSite,
+  totalClients: plan.totalClients,
   ask: askOf(plan.harness, run.protocol),
   readBy: readByOfRun(plan, run),
   openLoop: plan.openLoop,

@@ -6,7 +6,7 @@ import type { Workload } from "../../sdk/core/workload.ts";
 import { loadProtocol } from "../../hosts/plugins/modules.ts";
 import { maxClients } from "../../hosts/runtime/client-numbers.ts";
 import { limitsOf } from "./hosts.ts";
-import type { Plan, PlannedTransactions } from "./planned.ts";
+import { clientKeyOf, clientsOf, type Plan, type PlannedTransactions } from "./planned.ts";
 import type { Settings } from "./precedence.ts";
 
 /** Each session takes two client numbers, and their count is rounded up. */
@@ -52,12 +52,11 @@ export const transactionsOf = async (
     throw new UsageError(
       `--read-by local: such reads are not strictly serializable, which ${reason ?? `--workload ${name}`} is for; choose another kind, such as snapshot`,
     ).about("read-by", key);
-  const sessions =
-    (plan.topology?.clients?.length ?? plan.replicas) * plan.clientsPerSite * (plan.openLoop?.outstanding ?? 1);
+  const sessions = clientsOf(plan).clients * (plan.openLoop?.outstanding ?? 1);
   if (sessions > maxSessions)
     throw new UsageError(
-      `--clients ${plan.clientsPerSite}: that makes ${sessions} sessions in all; allowed with transactions: ${maxSessions}`,
-    ).about("clients", "transactions");
+      `--${clientKeyOf(plan)} ${plan.totalClients ?? plan.clientsPerSite}: that makes ${sessions} sessions in all; allowed with transactions: ${maxSessions}`,
+    ).about(clientKeyOf(plan), "transactions");
   for (const protocol of reason === undefined ? [] : plan.protocols) {
     const refusal = limitsOf(plan, protocol).refuses.transactions;
     if (refusal !== undefined || !capabilitiesOf(await loadProtocol(protocol.url)).transactions)

@@ -10,6 +10,7 @@ import { latencyOf, metricNamed } from "./metric.ts";
 import { pairingOf } from "./paired.ts";
 import { isBaselineOf, type PairedRun } from "./paired-ratio.ts";
 import type { RunResult, Varied } from "./result.ts";
+import { clientsIn } from "./silence.ts";
 
 export interface CapacityResult {
   /** The values of the sweep's keys other than `clients`. */
@@ -41,7 +42,7 @@ export const meanLatencyOf = (run: RunResult): number => latencyOf("response", "
 
 /** Returns what tells the curves of a sweep apart. Seeds are repeats. */
 export const curveOf = ({
-  varied: { clients: _clients, seed: _seed, ...rest } = {},
+  varied: { clients: _clients, "total-clients": _total, seed: _seed, ...rest } = {},
 }: Pick<RunResult, "varied">): Varied => rest;
 
 const startOf = ({ folder, seed }: PairedRun): string => `${folder} ${seed}`;
@@ -51,7 +52,7 @@ function measureCurve(runs: readonly RunResult[], all: readonly RunResult[], bou
   if (runs.some((run) => hadAccident(run) || run.violations.length > 0)) return [];
   const bound = boundFor(runs[0]!, boundMs);
   const curve = runs
-    .toSorted((a, b) => a.clientsPerSite - b.clientsPerSite)
+    .toSorted((a, b) => clientsIn(a) - clientsIn(b))
     .map((run) => {
       // If memory has divided the protocols into groups, only their ratios to the first one are free of drift.
       const first = all.find((other) => other.seed === run.seed && isBaselineOf(run, other));

@@ -53,14 +53,16 @@ const list = {
     point: (part) => [part("leader", "leader ")],
   },
   load: {
-    values: ({ clientsPerSite, openLoop }) => ({
-      clients: clientsPerSite,
+    values: ({ clientsPerSite, totalClients, openLoop }) => ({
+      clients: totalClients === undefined ? clientsPerSite : null,
+      "total-clients": totalClients,
       rate: openLoop?.rateOpsPerSec,
       arrivals: openLoop?.arrivals,
       outstanding: openLoop?.autoOutstanding ? "auto" : (openLoop?.raisedFrom ?? openLoop?.outstanding),
     }),
     point: (part) => [
       counted(part, "client", " per site"),
+      part("total-clients", "", ` client${part("total-clients") === "1" ? "" : "s"} in total`),
       part("rate", "", " ops/s"),
       part("arrivals"),
       part("outstanding", "", " outstanding"),

@@ -50,4 +50,6 @@ export const hadFaults = (run: Observed): boolean =>
 
 /** Clients that stay with their replica never adapt to its crash, so they go unserved at any load. */
 export const strandsClients = ({ faults, options, sites }: Pick<RunResult, "faults" | "options" | "sites">): boolean =>
-  options["ask"] === "own" && (faults?.injected.crash ?? 0) > 0 && sites.some((site) => site.throughputOpsPerSec === 0);
+  options["ask"] === "own" &&
+  (faults?.injected.crash ?? 0) > 0 &&
+  sites.some((site) => site.throughputOpsPerSec === 0 && site.clients !== 0);

@@ -96,6 +96,6 @@ const throughputError = ({ openLoop, options, clientsPerSite }: RunResult, site:
   const share =
     openLoop || options["think"]
       ? byChance(count, standardErrors) / count
-      : 1 - site.sampling.mean[0] / mean + clientsPerSite / count;
+      : 1 - site.sampling.mean[0] / mean + (site.clients ?? clientsPerSite) / count;
   return share * site.throughputOpsPerSec;
 };

@@ -33,8 +33,9 @@ export const silenceRules = {
 
 export const lacksReplies = (run: RunResult): boolean => run.latencyMs.response.count === 0 || warned(run, "stopped");
 
-export const clientsIn = (run: Pick<RunResult, "clientsPerSite" | "clientSites" | "replicas">): number =>
-  run.clientsPerSite * (run.clientSites?.length ?? run.replicas);
+export const clientsIn = (
+  run: Pick<RunResult, "clientsPerSite" | "totalClients" | "clientSites" | "replicas">,
+): number => run.totalClients ?? run.clientsPerSite * (run.clientSites?.length ?? run.replicas);
 
 /** A light load has pauses, and may lose a request. It takes this many lost requests, and a pause of this many mean gaps. */
 const [fewestLost, fewestGaps] = [3, 5];

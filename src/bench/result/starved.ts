@@ -1,5 +1,6 @@
 /** Finds the sites whose clients got so few replies that figures over all requests do not show them. */
-import type { RunResult } from "./result.ts";
+import type { RunResult, SiteResult } from "./result.ts";
+import { clientSitesIn } from "./metric.ts";
 
 /** A starved site has this many times less throughput than the busiest. */
 const shortfall = 10;
@@ -10,16 +11,19 @@ const fewestReplies = 50;
 
 type Observed = Pick<RunResult, "sites" | "clientSites" | "replicas">;
 
+/** A site with fewer clients is not starved by that. */
+const rateAt = ({ throughputOpsPerSec, clients = 1 }: SiteResult): number => throughputOpsPerSec / clients;
+
 /** Returns the text of the warning, or null. */
-export const starvation = ({ sites, clientSites, replicas }: Observed): string | null => {
-  const loaded = sites.filter(({ site }, index) => clientSites?.includes(site) ?? index < replicas);
-  const busiest = loaded.reduce((a, b) => (b.throughputOpsPerSec > a.throughputOpsPerSec ? b : a));
+export const starvation = (run: Observed): string | null => {
+  const loaded = run.sites.filter(({ site }) => clientSitesIn(run).includes(site));
+  const busiest = loaded.reduce((a, b) => (rateAt(b) > rateAt(a) ? b : a));
   if (busiest.latencyMs.response.count < fewestReplies) return null;
   const explainedMs = roundTrips * Math.max(...loaded.map(({ floorMs }) => floorMs ?? 0));
   const starved = loaded.filter(
-    ({ throughputOpsPerSec, latencyMs: { response } }) =>
-      throughputOpsPerSec * shortfall < busiest.throughputOpsPerSec &&
-      (response.count === 0 || response.mean > explainedMs),
+    (site) =>
+      rateAt(site) * shortfall < rateAt(busiest) &&
+      (site.latencyMs.response.count === 0 || site.latencyMs.response.mean > explainedMs),
   );
   if (starved.length === 0) return null;
   const [most, ...others] = [busiest, ...starved].map(

@@ -3,8 +3,8 @@
  * of the fault, which says nothing about the protocol.
  */
 import { isFailure, type Target } from "../../cluster/faults/scenario.ts";
-import { clientSites, nearestFirst } from "../../cluster/network/topology.ts";
-import type { Plan } from "../plan/planned.ts";
+import { nearestFirst } from "../../cluster/network/topology.ts";
+import { clientsOf, type Plan } from "../plan/planned.ts";
 import type { Faults } from "../result/result.ts";
 
 /** Returns the sites with clients whose nearest replica no fault has singled out. If there are none, all count. */
@@ -13,7 +13,7 @@ export const healthySites = (plan: Plan, events: Faults["events"]): readonly num
   const hit = events
     .filter(({ fault }) => isFailure(fault) && fault.manager !== true)
     .flatMap((event) => victimsOf(event, replicas));
-  const all = topology === null ? [...Array(replicas).keys()] : clientSites(topology, replicas);
+  const all = clientsOf(plan).sites;
   const spared = all.filter(
     (site) => !hit.includes(site < replicas ? site : nearestFirst(topology!, replicas, site)[0]!),
   );

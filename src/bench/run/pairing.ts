@@ -70,7 +70,8 @@ const curvesOf = (comparisons: readonly Comparison[]): Comparison[][] => {
   });
 };
 
-const loadOf = ({ baseline: { plan } }: Comparison): number => plan.openLoop?.rate ?? plan.clientsPerSite;
+const loadOf = ({ baseline: { plan } }: Comparison): number =>
+  plan.openLoop?.rate ?? plan.totalClients ?? plan.clientsPerSite;
 
 const sizeOf = ({ baseline }: Comparison): number => valueBytesOf(baseline.plan);
 

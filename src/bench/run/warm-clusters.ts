@@ -37,7 +37,7 @@ export const clusterKeyOf = (job: Job | Rehearsal): string | null => {
   const workload = { url: plan.workload.url, options: { ...plan.workload.options, valueBytes: null } };
   return JSON.stringify([
     run,
-    { ...plan, workload, typed: null, clientsPerSite: null, openLoop: plan.openLoop !== null },
+    { ...plan, workload, typed: null, clientsPerSite: null, totalClients: null, openLoop: plan.openLoop !== null },
   ]);
 };
 

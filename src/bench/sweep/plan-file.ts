@@ -1,6 +1,6 @@
 /** Reads the plan files that describe sweeps (`--plan`). */
 import { z } from "zod";
-import type { RunFlags } from "../plan/flags.ts";
+import { clientKeys, type RunFlags } from "../plan/flags.ts";
 import { builtIn, fileOf } from "../plan/catalog.ts";
 import { harnessName } from "../plan/precedence.ts";
 import { allowedOf, decidingMetrics } from "../result/metric.ts";
@@ -151,10 +151,20 @@ const shape = fields({
     path: ["titles"],
     error: "allowed: a different title for each alias",
   })
-  .refine((plan) => plan.latencyBound === undefined || axisOf(Object.keys(plan.vary)[0] ?? "", []).key === "clients", {
-    path: ["latencyBound"],
-    error: "allowed if clients is the first key of vary",
-  });
+  .refine(
+    (plan) => !clientKeys.every((key) => key in plan.run || key in plan.vary || `${harnessName}.${key}` in plan.vary),
+    {
+      path: ["run"],
+      error: "allowed in run and vary: either clients or total-clients",
+    },
+  )
+  .refine(
+    (plan) => plan.latencyBound === undefined || clientKeys.includes(axisOf(Object.keys(plan.vary)[0] ?? "", []).key),
+    {
+      path: ["latencyBound"],
+      error: "allowed if clients or total-clients is the first key of vary",
+    },
+  );
 
 /** Loads a built-in plan by name, or a file. May throw a `UsageError`. */
 export const loadPlan = (spec: string): PlanFile => {

@@ -6,6 +6,7 @@ import { hadAccident } from "../result/accidents.ts";
 import { boundFor, curveOf, meanLatencyOf } from "../result/capacity.ts";
 import type { RunResult } from "../result/result.ts";
 import type { SweepJob } from "./plan.ts";
+import { clientsOf } from "../plan/planned.ts";
 
 /** Loads do not take turns with each other, so a smaller fall in throughput may be the machine's drift. */
 const clearFall = 0.25;
@@ -17,7 +18,7 @@ export function nextLoads(jobs: readonly SweepJob[], resultOf: Results, boundMs:
   const deciding = new Map<string, readonly [number, number]>();
   for (const start of Map.groupBy(jobs, ({ run }) => run.seed).values()) {
     const wanted = [...Map.groupBy(start, (job) => JSON.stringify(curveOf(job)))].flatMap(([curve, own]) => {
-      const rising = own.toSorted((a, b) => a.plan.clientsPerSite - b.plan.clientsPerSite);
+      const rising = own.toSorted((a, b) => clientsOf(a.plan).clients - clientsOf(b.plan).clients);
       const loads = [...Map.groupBy(rising, ({ plan }) => plan).values()];
       const results = loads.map((load) => load.flatMap((job) => resultOf(job) ?? []));
       // The first repeat begins in the middle, and each later one where the last has ended.

@@ -1,11 +1,11 @@
 name: ycsb-mixes
 question: Who has the highest throughput on each of the YCSB workloads?
 measure: throughput
-summary: "YCSB A to F with 1, 3 and 5 replicas and 10 clients per replica; eight protocols, in threads"
+summary: "YCSB A to F with 1, 3 and 5 replicas and 10 clients in total; four protocols, in threads"
 run:
-  protocol: [atlas, chain, craq, epaxos, mencius, multipaxos, omnipaxos, raft]
+  protocol: main
   workload: ycsb
-  clients: 10
+  total-clients: 10
   duration: 2s
   # Single live runs cannot be ranked.
   repeat: 3

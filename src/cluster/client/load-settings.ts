@@ -25,6 +25,8 @@ export interface LoadSettings {
   /** See `EngineSettings.split`. */
   readonly split?: Split | undefined;
   readonly clientsPerSite: number;
+  /** If this is set, it decides the number of clients instead of `clientsPerSite`. */
+  readonly totalClients?: number | undefined;
   readonly ask: Ask;
   /** The kind of read that clients use. The default is `log`. */
   readonly readBy?: ReadKind | undefined;
@@ -48,3 +50,12 @@ export interface LoadSettings {
   /** If this is above 0, the sites of a closed loop take turns of this length, in which only their clients send. */
   readonly shift?: Micros;
 }
+
+/** Returns the number of clients, and those of `sites` that get any. Clients go to the sites in turn. */
+export const clientsOver = (
+  sites: readonly number[],
+  { clientsPerSite, totalClients }: Pick<LoadSettings, "clientsPerSite" | "totalClients">,
+): { readonly clients: number; readonly sites: readonly number[] } => {
+  const clients = totalClients ?? sites.length * clientsPerSite;
+  return { clients, sites: clients === 0 ? sites : sites.slice(0, clients) };
+};

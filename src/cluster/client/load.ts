@@ -124,7 +124,8 @@ export class Load implements ClientOwner, BatchHost, OpenLoopHost {
     const sessions = this.stride * (openLoop?.outstanding ?? 1);
     this.starts = starts;
     this.capacity = transactions === null ? sessions : indexesWithTransactions(sessions);
-    this.#sites = new Uint16Array(this.capacity).map((_, index) => sites[globalIndexOf(plan, index) % sites.length]!);
+    const siteOf = (index: number): number => sites[globalIndexOf(plan, index % this.stride) % sites.length]!;
+    this.#sites = new Uint16Array(this.capacity).map((_, index) => siteOf(index));
     const pool = plan.sharedTime && { time: plan.sharedTime, numberOf: (index: number) => this.numberOf(index) };
     this.#lastWrites = plan.sample === undefined ? null : new LastWrites(this.capacity, host, pool);
     // Each of these features needs a decision for each request, which a batch of clients cannot make.

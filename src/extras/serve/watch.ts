@@ -27,11 +27,12 @@ export class WatchedRuns {
     this.#plan = plan;
     this.#current = new WatchedRun(plan, plan.protocols[0]!.title, majorities);
     this.#server = new HttpServer(listening);
+    const spread = plan.totalClients === undefined ? `per ${plan.topology ? "site" : "replica"}` : "in total";
     addPage(this.#server, new Registry(), () => [
       this.#current.monitor,
       {
         title: this.#current.title,
-        subtitle: `benchmark · ${transportNames[plan.transport]} · ${plural(plan.clientsPerSite, "client")} per ${plan.topology ? "site" : "replica"} · ${this.doing}`,
+        subtitle: `benchmark · ${transportNames[plan.transport]} · ${plural(plan.totalClients ?? plan.clientsPerSite, "client")} ${spread} · ${this.doing}`,
         steps: [],
         changing: false,
         processes: [],

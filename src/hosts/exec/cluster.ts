@@ -267,7 +267,7 @@ export class ExecCluster implements Cluster, Machines, NodeHost, CallHost {
 
   #watchProgress(entered: Phase, now: Micros): void {
     if (this.#healedAfter === undefined) return;
-    const clients = this.replicas * this.#settings.clientsPerSite;
+    const clients = this.#settings.totalClients ?? this.replicas * this.#settings.clientsPerSite;
     if (entered === phase.warmUp && this.#settings.warmup > 0)
       this.watches[entered] = new ProgressWatch(this, { from: now, length: 0, clients });
     if (entered === phase.measure)

@@ -22,9 +22,9 @@ export interface Capacities {
 
 const say = (settings: string, text: string) => `${capitalized(phrase(settings && `with ${settings},`, text))}.`;
 
-export function capacityAnswer(setting: Setting, boundMs: number) {
+export function capacityAnswer(setting: Setting, key: string, boundMs: number) {
   const bound = `a mean latency of ${distinct(setting.runs.map((run) => duration(boundFor(run, boundMs)))).join(" or ")}`;
-  const panels = byPanel(pointsOf(setting, "clients")).map((points) => {
+  const panels = byPanel(pointsOf(setting, key)).map((points) => {
     const series = seriesAt(points).map(([name, own]) => ({ name, runs: own.flatMap(({ runs }) => runs) }));
     const all = compareCapacities(series, boundMs);
     const lacking = series.filter(({ name }) => !all.some((one) => one.name === name));

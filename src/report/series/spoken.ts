@@ -14,6 +14,7 @@ const wordings: Readonly<Record<string, string>> = {
   reads: "# reads",
   crossGroup: "# cross-group transactions",
   replicas: "# replicas",
+  "total-clients": "# clients in total",
   partitions: "# partitions",
   keysPerCommand: "# keys per command",
   epsilon: "a clock uncertainty of # ms",

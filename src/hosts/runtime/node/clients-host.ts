@@ -99,9 +99,8 @@ export class ClientsHost implements NodeRole, LoadHost {
     learners: readonly (Learner | null)[] = [],
     members = membersAtFirst(settings),
   ) {
-    const { loads, clientsPerSite, shared } = settings;
+    const { loads, shared } = settings;
     const layout = new Layout(settings);
-    const place = placeOf(generator, settings);
     const groups = groupsOf(settings).map((group, id) => ({
       ...group,
       members: id === 0 ? members.members : group.members,
@@ -135,8 +134,7 @@ export class ClientsHost implements NodeRole, LoadHost {
         workloadOptions: withFiles(workload, settings.workloadOptions),
         layout,
         groups,
-        clients: place.sites.length * clientsPerSite,
-        ...place,
+        ...placeOf(generator, settings),
         generator,
         generators: loads,
         sharedTime: loads > 1 ? machineTime : undefined,
