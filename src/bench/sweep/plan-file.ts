@@ -1,10 +1,10 @@
 /** Reads the plan files that describe sweeps (`--plan`). */
 import { z } from "zod";
-import { clientKeys, type RunFlags } from "../plan/flags.ts";
+import { type RunFlags } from "../plan/flags.ts";
 import { builtIn, fileOf } from "../plan/catalog.ts";
 import { harnessName } from "../plan/precedence.ts";
 import { allowedOf, decidingMetrics } from "../result/metric.ts";
-import type { ResultFile } from "../result/result.ts";
+import { clientKeys, type ResultFile } from "../result/result.ts";
 import { millisecond } from "../../sdk/core/ids.ts";
 import { parseDuration } from "../../sdk/core/option.ts";
 import { onOneLine, parseList } from "../../sdk/core/spelling.ts";

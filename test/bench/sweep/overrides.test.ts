@@ -289,3 +289,27 @@ test("the refusal of a plan's alias shows the form that keeps its settings", asy
   const { points } = await swept(plan, { protocol: ["raft,careful=raft"] });
   expect(valuesIn(points[0].plan, "preVote")).toEqual(["true", "false"]);
 });
+
+describe("the two flags for the number of clients", () => {
+  const countsOf = ({ points }) => points.map(({ plan }) => plan.totalClients ?? `${plan.clientsPerSite} each`);
+
+  test.each([
+    [{ "total-clients": 10 }, { seed: [1] }, { clients: "2" }, [], ["2 each"]],
+    [{ clients: 10 }, { seed: [1] }, { "total-clients": "2" }, [], [2]],
+    [{ clients: 10 }, { seed: [1] }, {}, ["total-clients=1,5"], [1, 5]],
+    [{}, { clients: [1, 2], seed: [1] }, { "total-clients": "4" }, [], [4]],
+    [{}, { "total-clients": [1, 2] }, { clients: "3,4" }, [], ["3 each", "4 each"]],
+  ])("replace each other in a plan with %o and %o", async (run, vary, typed, varied, counts) =>
+    expect(countsOf(await swept(saved(run, vary), typed, varied))).toEqual(counts),
+  );
+
+  test("a replaced axis stays the first, so the plan keeps its question", async () => {
+    const { axes, asked } = await swept("ycsb-clients", { protocol: ["raft"], clients: "1,2" });
+    expect([axes[0].key, asked.question]).toEqual(["clients", loadPlan("ycsb-clients").asked.question]);
+  });
+
+  test("exclude each other", async () => {
+    await expectUsageError(swept(undefined, { clients: "2" }, ["total-clients=1,2"]), "--total-clients with --clients");
+    await expectUsageError(swept(saved({ "total-clients": 3 }), {}), "either clients or total-clients");
+  });
+});
