@@ -1,5 +1,5 @@
 /** Cost profiles, which say how much CPU time each kind of work takes in a simulation. See docs/inputs.md. */
-import { cryptoKinds, noCosts, type Costs } from "../../hosts/sim/costs.ts";
+import { noCosts, rareKinds, type Costs } from "../../hosts/sim/costs.ts";
 import type { MachineSettings } from "../../hosts/sim/shared-machine.ts";
 import type { Durability } from "../../hosts/runtime/node/settings.ts";
 import type { CostsUsed } from "../result/result.ts";
@@ -29,10 +29,7 @@ export interface CostFile {
 type CostKind = Exclude<keyof Costs, "inputs">;
 
 /** The costs in µs that `calibrate` prints, and all that a file may name. */
-export const usualCostKinds = [
-  ...Object.keys(noCosts).filter((kind) => kind !== "inputs"),
-  ...cryptoKinds,
-] as CostKind[];
+export const usualCostKinds = [...Object.keys(noCosts).filter((kind) => kind !== "inputs"), ...rareKinds] as CostKind[];
 export const costKinds: readonly CostKind[] = [...usualCostKinds, "query", "update"];
 
 type Named = Pick<SubjectUse, "name" | "aliasOf">;

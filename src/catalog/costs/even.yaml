@@ -14,3 +14,5 @@ costs:
   verify: 117
   digest: 0.33
   byteDigested: 0.00062
+  # It has no scans either. This is the live cost on that machine, as measured.yaml describes it.
+  scan: 0.43

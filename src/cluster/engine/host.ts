@@ -112,6 +112,8 @@ export interface Observer extends Pick<ShardObserver, "reached"> {
   noted(note: Note, value: number | undefined): void;
   /** A request has been executed on the speculative state, which costs as much as on the real one. */
   speculated?(): void;
+  /** A scan has returned this many records, whether in the log, beside it, in a transaction or speculatively. */
+  returned?(records: number): void;
   /** Only the fuzzer's hosts implement this. It gets each batch before the protocol does. */
   proposed?(command: Command): void;
   /** A request to all replicas has got an id here. Messages may name it by that id, without its payload. */

@@ -28,6 +28,8 @@ export interface StateMachine {
   read(operation: Operation): OperationResult;
   /** Returns `ResponseHeader.versions` for the latest `apply` or `read`. */
   lastVersions(): readonly number[];
+  /** From now on, each scan calls `returned` with the number of its records. */
+  watchScans?(returned: (records: number) => void): void;
 
   /** A machine that keeps versions has these two. It answers a read at any time up to `closedTime` as all replicas would. */
   readonly closedTime?: number;

@@ -57,7 +57,11 @@ export const createEngine = (
     initialLeader: spec.initialLeader,
     random: createRandom(seed, `replica ${incarnationName(group, self, incarnation)}`),
     incarnation,
-    machine: spec.machine,
+    machine: (isSpeculative?: boolean) => {
+      const machine = spec.machine(isSpeculative);
+      machine.watchScans?.((records) => host.returned?.(records));
+      return machine;
+    },
     ranges: spec.ranges,
     batch,
     split,

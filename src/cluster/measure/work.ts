@@ -1,5 +1,6 @@
 /** Counts the work that a node does, by the kinds that cost CPU time. Cost profiles give each kind a price. */
 import type { Crypto } from "../../sdk/core/crypto.ts";
+import type { OperationResult } from "../../sdk/core/operation.ts";
 
 /**
  * docs/inputs.md defines each kind. Those from `turn` to `write` are the fixed costs of doing anything at all, and the
@@ -22,10 +23,13 @@ export type WorkKind = (typeof workKinds)[number];
 
 /** Only the replicas of a Byzantine protocol count these kinds, which are the uses of `Env.crypto`. */
 export const cryptoKinds = ["sign", "verify", "digest", "byteDigested"] as const;
-export type CryptoKind = (typeof cryptoKinds)[number];
+
+/** A node counts these kinds only if its run has them. `calibrate` times them directly, because its loads may not. */
+export const rareKinds = [...cryptoKinds, "scan"] as const;
+export type RareKind = (typeof rareKinds)[number];
 
 /** How often a node did each kind of work. */
-export type Work = Readonly<Record<WorkKind, number> & Partial<Record<CryptoKind, number>>>;
+export type Work = Readonly<Record<WorkKind, number> & Partial<Record<RareKind, number>>>;
 
 /** A node's work, and the CPU time in µs that it took. */
 export interface WorkDone {
@@ -57,7 +61,7 @@ export const workSince = (earlier: WorkDone, later: WorkDone): WorkDone => ({
 
 /** Counts a replica's work, turn by turn. */
 export class WorkCounter {
-  readonly #done: Record<WorkKind, number> = { ...nothing };
+  readonly #done: Record<WorkKind, number> & { scan?: number } = { ...nothing };
   /** The node number of the clients. Replicas have the lower numbers. */
   readonly #clients: number;
   /** The latest turn in which each node was read from, and written to. */
@@ -98,8 +102,18 @@ export class WorkCounter {
     this.#done.byteOut += bytes;
   }
 
-  replied(): void {
+  replied(result: OperationResult | null = null): void {
     this.#writeTo(this.#clients);
+    this.carried(result);
+  }
+
+  /** A reply with this result was written or read. */
+  carried(result: OperationResult | null): void {
+    if (result !== null && "entries" in result) this.scanned(result.entries.length);
+  }
+
+  scanned(records: number): void {
+    this.#done.scan = (this.#done.scan ?? 0) + records;
   }
 
   executed(requests = 1): void {

@@ -1,15 +1,15 @@
 import type { Micros } from "../../sdk/core/ids.ts";
-import { cryptoKinds, workKinds, type CryptoKind, type Work, type WorkKind } from "../../cluster/measure/work.ts";
+import { rareKinds, workKinds, type RareKind, type Work, type WorkKind } from "../../cluster/measure/work.ts";
 
-export { cryptoKinds };
+export { rareKinds };
 
-export type CryptoCosts = Readonly<Partial<Record<CryptoKind, number>>>;
+export type RareCosts = Readonly<Partial<Record<RareKind, number>>>;
 
 /**
  * The cost model: the CPU time of each kind of work, in µs. A node is a serial server, so inputs that arrive while it
  * works wait, and are then taken in one turn, as in a live run. docs/inputs.md says where the numbers come from.
  */
-export interface Costs extends Readonly<Record<WorkKind, number>>, CryptoCosts {
+export interface Costs extends Readonly<Record<WorkKind, number>>, RareCosts {
   /** The delay from the first input at an idle node to its turn. Unlike the other times, it uses no CPU. */
   readonly wake: Micros;
   /** The most inputs that a turn takes, or 0 for all that wait. */
@@ -39,12 +39,12 @@ export const noCosts: Costs = {
 export const costOf = (costs: Costs, work: Work): number => {
   let sum = 0;
   for (const kind of workKinds) sum += costs[kind] * work[kind];
-  return work.sign === undefined ? sum : sum + cryptoCostOf(costs, work);
+  return work.sign === undefined && work.scan === undefined ? sum : sum + rareCostOf(costs, work);
 };
 
-/** Returns the time of this work's digests and signatures in µs. */
-export const cryptoCostOf = (costs: CryptoCosts, work: Work): number => {
+/** Returns the time of this work's digests, signatures and scans in µs. */
+export const rareCostOf = (costs: RareCosts, work: Work): number => {
   let sum = 0;
-  for (const kind of cryptoKinds) sum += (costs[kind] ?? 0) * (work[kind] ?? 0);
+  for (const kind of rareKinds) sum += (costs[kind] ?? 0) * (work[kind] ?? 0);
   return sum;
 };

@@ -62,7 +62,7 @@ export class Turn {
 
   reply(reply: OutgoingReply): void {
     this.#replies.push(reply);
-    this.work.replied();
+    this.work.replied(reply.result);
   }
 
   /** Ends the turn's work, and returns its time in whole µs. The next turn is charged the remainder. */

@@ -72,6 +72,10 @@ export class KvMachine implements StateMachine {
     return this.#lastKeys.map((key) => store.versionOf(key));
   }
 
+  watchScans(returned: (records: number) => void): void {
+    this.#store.onScan = returned;
+  }
+
   /** Tables ignore locks, and do not maintain the index that scans need. */
   get acceptsTables(): boolean {
     return !this.#hasLocks && !this.#store.isOrdered;

@@ -26,6 +26,8 @@ export class Store {
   #index: KeyIndex | null = null;
   /** The numbers of the keys that the latest scan found, or of the key of each operation in the latest transaction. */
   accessed: readonly number[] = [];
+  /** Each scan calls this with the number of its records. */
+  onScan: ((records: number) => void) | null = null;
 
   apply(operation: KeyOperation): KeyResult;
   apply(operation: Operation): OperationResult;
@@ -133,6 +135,7 @@ export class Store {
     const cells = this.#cells;
     this.#index ??= new KeyIndex(this.#present().map((cell) => cells.keyOf(cell)));
     const keys = this.#index.from(start, limit);
+    this.onScan?.(keys.length);
     const found = (this.accessed = keys.map((key) => cells.of(key)));
     return { ok: true, entries: keys.map((key, i) => ({ key, value: cells.get(found[i]!)! })) };
   }

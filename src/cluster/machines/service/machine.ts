@@ -71,6 +71,10 @@ export class ServiceMachine implements StateMachine {
     return this.kv.lastVersions();
   }
 
+  watchScans(returned: (records: number) => void): void {
+    this.kv.watchScans(returned);
+  }
+
   get acceptsTables(): boolean {
     return this.kv.acceptsTables;
   }

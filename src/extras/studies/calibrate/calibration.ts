@@ -4,7 +4,7 @@
  */
 import { UsageError } from "../../../sdk/core/errors.ts";
 import { evenTopology } from "../../../cluster/network/topology.ts";
-import { costOf, cryptoCostOf, type CryptoCosts } from "../../../hosts/sim/costs.ts";
+import { costOf, rareCostOf, type RareCosts } from "../../../hosts/sim/costs.ts";
 import { costsOf, type CostFile } from "../../../bench/plan/cost-file.ts";
 import { planOf } from "../../../bench/plan/plan.ts";
 import type { Plan } from "../../../bench/plan/planned.ts";
@@ -136,22 +136,22 @@ export interface Calibrated {
   };
 }
 
-/** `crypto` is measured apart, so its time is left out of the fit. Otherwise the costs of messages would include it again. */
+/** `rare` is measured apart, so its time is left out of the fit. Otherwise the costs of messages would include it again. */
 export const calibrate = (
   allRuns: readonly CalibrationRun[],
-  crypto: CryptoCosts,
+  rare: RareCosts,
   name: string,
   source: string,
 ): Calibrated => {
   const runs = allRuns.filter(({ point }) => !point.isHeldOut);
   const samples = runs.flatMap(samplesOf);
-  const { shared, own } = fitCosts(samples.map((sample) => ({ ...sample, known: cryptoCostOf(crypto, sample.done) })));
+  const { shared, own } = fitCosts(samples.map((sample) => ({ ...sample, known: rareCostOf(rare, sample.done) })));
   const file: CostFile = {
     name,
     source,
-    costs: { ...shared, ...meanOf(own), ...crypto },
+    costs: { ...shared, ...meanOf(own), ...rare },
     protocols: own,
-    load: loadCosts(runs),
+    load: loadCosts(runs, rare),
     judge: checkerCosts(runs),
   };
   const off = samples
@@ -171,16 +171,17 @@ const samplesOf = ({ result: { protocol, work }, slowdown }: CalibrationRun): Sa
     .filter(({ cpu }) => cpu > 0);
 
 /** Fits the costs of the node that hosts all clients. It reads replies and writes requests. */
-const loadCosts = (runs: readonly CalibrationRun[]): Fitted => {
+const loadCosts = (runs: readonly CalibrationRun[], { scan }: RareCosts): Fitted => {
   const samples = runs.flatMap(({ result, slowdown }) =>
     (result.work?.loads ?? []).map(({ cpuMs, done }): Sample => ({
       protocol: "load",
       cpu: (cpuMs * 1000) / slowdown,
+      known: (scan ?? 0) * (done.scan ?? 0),
       done,
     })),
   );
   const { shared, own } = fitCosts(samples.filter(({ cpu }) => cpu > 0));
-  return { ...shared, ...own["load"] };
+  return { ...shared, ...own["load"], ...(scan !== undefined && { scan }) };
 };
 
 /** Returns the coordinator's cost of checking one execution. */

@@ -276,6 +276,7 @@ export class ClientsHost implements NodeRole, LoadHost {
   answered({ client, sequence, result, header }: Reply, group: GroupId = 0, node: NodeId = 0): void {
     // A protocol may reply from a replica that the client has not asked.
     this.#send.connections?.connect(node, Math.floor(client / (this.#ranges * this.#settings.loads)));
+    this.#work.carried(result);
     this.#load.reply(node, group, client, sequence, result, header);
   }
 

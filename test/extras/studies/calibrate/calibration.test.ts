@@ -14,7 +14,7 @@ import { ratiosText } from "../../../../src/cli/calibrate/summary.ts";
 import { writeCosts } from "../../../../src/extras/studies/calibrate/write-costs.ts";
 import { loadCosts } from "../../../../src/bench/plan/load-costs.ts";
 import { createRandom } from "../../../../src/sdk/core/random.ts";
-import { cryptoKinds, workKinds, type Work, type WorkKind } from "../../../../src/cluster/measure/work.ts";
+import { rareKinds, workKinds, type Work } from "../../../../src/cluster/measure/work.ts";
 import { costOf, noCosts, type Costs } from "../../../../src/hosts/sim/costs.ts";
 import { run } from "../../../report/fixture.ts";
 import { flagsOf } from "../../../support/flags.ts";
@@ -76,10 +76,10 @@ describe("loads", () => {
   });
 });
 
-const crypto = { sign: 40, verify: 100, digest: 0.5, byteDigested: 0.001 };
+const rare = { sign: 40, verify: 100, digest: 0.5, byteDigested: 0.001, scan: 0.4 };
 const costs: Costs = {
   ...noCosts,
-  ...crypto,
+  ...rare,
   turn: 10,
   read: 2,
   write: 4,
@@ -93,14 +93,14 @@ const costs: Costs = {
   sync: 8,
 };
 const random = createRandom(1, "work");
-const allKinds = [...workKinds, ...cryptoKinds];
+const allKinds = [...workKinds, ...rareKinds];
 
 /** Returns some work of these kinds, and none of others. */
 const someWork = (kinds: readonly (keyof Work)[]): Work =>
   Object.fromEntries(allKinds.map((kind) => [kind, kinds.includes(kind) ? 1000 + random.below(100_000) : 0])) as Work;
 const timed = (done: Work) => ({ cpuMs: costOf(costs, done) / 1000, cpu: 0.5, done });
 /** Clients read replies and write requests. */
-const loadKinds: readonly WorkKind[] = ["turn", "read", "write", "receive", "send"];
+const loadKinds: readonly (keyof Work)[] = ["turn", "read", "write", "receive", "send", "scan"];
 
 const measured = async (): Promise<CalibrationRun[]> =>
   (await pointsFor()).map((point) => {
@@ -118,11 +118,11 @@ const measured = async (): Promise<CalibrationRun[]> =>
   });
 
 test("costs of replicas, clients and checker come from what each did and the time it took; the file is read back", async () => {
-  const calibrated = calibrate(await measured(), crypto, "lab", "measured in a test");
+  const calibrated = calibrate(await measured(), rare, "lab", "measured in a test");
   const { wake: _wake, inputs: _inputs, ...fitted } = costs;
   expect(calibrated.file.costs).toEqual(fitted);
   expect(calibrated.file.load).toEqual(
-    Object.fromEntries(workKinds.map((kind) => [kind, loadKinds.includes(kind) ? costs[kind] : 0])),
+    Object.fromEntries([...workKinds, "scan"].map((kind) => [kind, loadKinds.includes(kind) ? costs[kind] : 0])),
   );
   expect(calibrated.file.judge).toEqual({ execute: 0.2 });
   expect(calibrated.errors).toMatchObject({
@@ -142,7 +142,7 @@ test("costs of replicas, clients and checker come from what each did and the tim
   );
 });
 
-const errorOf = (some) => calibrate(some, crypto, "lab", "measured in a test").errors.most;
+const errorOf = (some) => calibrate(some, rare, "lab", "measured in a test").errors.most;
 
 describe("on a machine that slows down from group to group", () => {
   const speeds = { raft: 1000, epaxos: 500, multipaxos: 1000 };
@@ -193,7 +193,7 @@ describe("on a machine that slows down from group to group", () => {
 test("nothing that is there already is written over", async () => {
   const path = join(folder, "precious.yaml");
   writeFileSync(path, "mine");
-  const calibrated = calibrate(await measured(), crypto, "lab", "measured in a test");
+  const calibrated = calibrate(await measured(), rare, "lab", "measured in a test");
   expect(() =>
     writeCosts(path, calibrated, { command: "", environment: run(0).environment, replicaCpu: null, ratios: [] }),
   ).toThrow(/^--out .*precious\.yaml: cannot be written \(EEXIST\); name a new file$/);
@@ -201,7 +201,7 @@ test("nothing that is there already is written over", async () => {
 });
 
 test("a twin is the same load in virtual time, on a machine of as many cores", async () => {
-  const { file } = calibrate(await measured(), crypto, "lab", "measured in a test");
+  const { file } = calibrate(await measured(), rare, "lab", "measured in a test");
   const [first] = twinsOf(await pointsFor(), file, 2);
   expect(first!.plan).toMatchObject({
     transport: "sim",
@@ -220,7 +220,7 @@ test("a twin is the same load in virtual time, on a machine of as many cores", a
 });
 
 test("the twin of slowed replicas has a core for each, which is as slow", async () => {
-  const { file } = calibrate(await measured(), crypto, "lab", "measured in a test");
+  const { file } = calibrate(await measured(), rare, "lab", "measured in a test");
   const [{ plan }] = twinsOf(await pointsFor({ "replica-cpu": "1/8" }), file, 2);
   expect(plan).toMatchObject({
     harness: { cores: 0 },
