@@ -30,7 +30,7 @@ import {
 } from "paxbench";
 import { lengthsBy, recordsBy, type Drawer } from "./distributions.ts";
 import { properties, rareDefaults, type Settings } from "./properties.ts";
-import { mixOf, options } from "./settings.ts";
+import { mixes, mixOf, options } from "./settings.ts";
 
 /** The most records and bytes in one transaction of the load phase. Few stores accept more. */
 const [loadedAtOnce, bytesAtOnce] = [32, 2 ** 18];
@@ -131,6 +131,7 @@ export default defineWorkload<Settings>({
     "Cooper et al.: Benchmarking Cloud Serving Systems with YCSB, SoCC 2010; github.com/brianfrankcooper/YCSB, workloads/",
   options,
   properties,
+  titles: { mix: Object.fromEntries(Object.keys(mixes).map((letter) => [letter, `YCSB ${letter.toUpperCase()}`])) },
   prepare,
   create: (env, settings) => new Source(env, settings),
 });

@@ -10,5 +10,5 @@ run:
   # Single live runs cannot be ranked.
   repeat: 3
 vary:
-  replicas: [1, 3, 5]
   mix: [a, b, c, d, e, f]
+  replicas: [1, 3, 5]

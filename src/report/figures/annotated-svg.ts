@@ -9,7 +9,8 @@ declare module "vega" {
     readonly items: readonly DrawnItem[];
   }
   export interface DrawnItem {
-    readonly datum?: { readonly series?: string; readonly value?: unknown };
+    /** A row has a `protocol` if its `series` is the value of a setting. */
+    readonly datum?: { readonly series?: string; readonly protocol?: string; readonly value?: unknown };
     readonly items?: readonly DrawnMark[];
     readonly text?: string | readonly string[];
     readonly tooltip?: string;
@@ -40,7 +41,7 @@ export class AnnotatedSvgRenderer extends SVGStringRenderer {
     if (mark.marktype === "group") return attributes;
     const name = mark.role === "legend-symbol" ? item.datum?.value : [item.text ?? []].flat().join(" ");
     if (this.#series.has(name)) return { ...attributes, "data-label": name };
-    const series = item.datum?.series;
+    const series = item.datum?.protocol ?? item.datum?.series;
     const own = { ...attributes, "data-series": series };
     if (item.tooltip === undefined) return own;
     if (mark.marktype !== "line")
@@ -56,6 +57,6 @@ export class AnnotatedSvgRenderer extends SVGStringRenderer {
 
 function seriesIn({ marktype, items }: DrawnMark): string[] {
   return items.flatMap((item) =>
-    marktype === "group" ? (item.items ?? []).flatMap(seriesIn) : (item.datum?.series ?? []),
+    marktype === "group" ? (item.items ?? []).flatMap(seriesIn) : (item.datum?.protocol ?? item.datum?.series ?? []),
   );
 }

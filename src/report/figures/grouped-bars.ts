@@ -44,8 +44,8 @@ const thickest = 22;
 /** The share of a group's room that separates it from the next. */
 const padding = 0.14;
 
-/** This cross is thinner than any mark of a series. */
-export const meanMark = "M-1,-.7L-.7,-1L0,-.3L.7,-1L1,-.7L.3,0L1,.7L.7,1L0,.3L-.7,1L-1,.7L-.3,0Z";
+/** No series has this open arrowhead, nor a mark that resembles it. */
+export const meanMark = "M-1,-1.2L1.1,0L-1,1.2V.6L.05,0L-1,-.6Z";
 
 const at = (field: string) => ({ field, type: "quantitative" });
 

@@ -68,7 +68,7 @@ export function siteBars(
   const { body, parts } = groupedBars(bars, { ...chart, ...axis, extras }, medium);
   const notes = [
     note,
-    "Crosses mark the mean.",
+    "Arrowheads mark the mean.",
     ...(floors.length > 0 ? ["Lines mark the round trip to a majority."] : []),
   ];
   const tails = distinct(setting.runs.flatMap((run) => run.sites.map(({ site }) => site))).flatMap((site) =>

@@ -7,6 +7,7 @@ import { nounOf, type PairedMeasure, knownRatioOf, relativesOf, verdictText } fr
 import { pointsOf } from "../findings/points.ts";
 import { capitalized, phrase } from "../findings/words.ts";
 import { distinct } from "../../sdk/core/lists.ts";
+import { valueTitle } from "../series/names.ts";
 import type { Setting } from "../series/setting.ts";
 import type { SweepAxis } from "../series/sweep.ts";
 import { titleOf, valuesIn, valueText } from "../series/sweep-points.ts";
@@ -196,7 +197,7 @@ function lineAtOne(channel: "x" | "y") {
 }
 
 function wordAxis(key: string, xs: readonly (string | number)[], setting: Setting) {
-  const labels = xs.map((x) => valueText(key, x));
+  const labels = xs.map((x) => valueTitle(key, x, setting.runs) ?? valueText(key, x));
   const axis = {
     title: titleOf(key, setting.runs),
     labelAngle: labels.join("").length > 30 ? -90 : 0,

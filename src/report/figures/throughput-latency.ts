@@ -16,7 +16,8 @@ import { inTurns } from "./overlap.ts";
 import { layoutOf, panels } from "./panels.ts";
 import { boundsNote } from "./sweep-lines.ts";
 import { anyLatency, axisTitle, frame, pooled } from "./theme.ts";
-import { withGaps } from "../series/plotted.ts";
+import { withGaps, withStopsNamed } from "../series/plotted.ts";
+import { valuesAsLines } from "../series/coloured.ts";
 import { latencyOf } from "../../bench/result/metric.ts";
 import { quantiles } from "./commit-execute-lines.ts";
 import { axisOver, fractionOf, rangeOver } from "./value-axis.ts";
@@ -38,7 +39,7 @@ export function throughputLatency(axis: string, whole: Setting, medium: Medium):
       valuesIn(whole.runs, one).length > 1,
   );
   if (key === undefined) return null;
-  const few = thinned(whole, keysIn(whole, key), mostRows);
+  const few = withStopsNamed(valuesAsLines(thinned(whole, keysIn(whole, key), mostRows), key));
   const { all, names } = pointsOver(key, few);
   // A logarithmic axis would shrink the differences at saturation, which this figure is about.
   const across = rangeOver(

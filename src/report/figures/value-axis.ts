@@ -6,9 +6,6 @@ import { timeNamed } from "../series/times.ts";
 /** Above this ratio of largest to smallest value, a linear axis would squeeze the small values into its origin. */
 const logarithmicFrom = 100;
 
-/** If the varied values span this ratio or more, their axis is logarithmic with base 2. */
-const doublingFrom = 16;
-
 /** If the first step between shares is a smaller part of their range than this, their axis is a square root. */
 const crowdedFrom = 12;
 
@@ -110,15 +107,11 @@ export function axisOver(field: string, title: string, range: Range, format = ",
 const isTime = (key: string, runs: readonly RunResult[]): boolean => timeNamed(key, runs) !== null || isSync(key);
 
 /** Returns the scale of the varied key's axis. `xs` must be ascending. */
-export function scaleOf(
-  key: string,
-  xs: readonly number[],
-  runs: readonly RunResult[] = [],
-): "linear" | "logarithmic" | "square-root" {
+export function scaleOf(key: string, xs: readonly number[]): "linear" | "logarithmic" | "square-root" {
   const [low, high] = [xs[0]!, xs.at(-1)!];
-  // Latency is proportional to most times, which only shows if both axes have the same kind of scale.
-  const wide = isTime(key, runs) ? logarithmicFrom : doublingFrom;
-  if (!isInPercent(key)) return low > 0 && high / low >= wide ? "logarithmic" : "linear";
+  // Evenly spaced values need no logarithm, however wide their range is.
+  const isWide = low > 0 && high / low >= logarithmicFrom && xs[(xs.length - 1) >> 1]! < high / 4;
+  if (!isInPercent(key)) return isWide ? "logarithmic" : "linear";
   // A square root gives low rates room and, unlike a logarithm, has a place for zero.
   return xs[1]! - low < (high - low) / crowdedFrom && xs[1]! < high / 2 ? "square-root" : "linear";
 }
@@ -126,7 +119,8 @@ export function scaleOf(
 /** Returns the ratio above which an axis of values over this key is logarithmic. Over a time, it follows the key's axis. */
 export function logarithmicOver(key: string, xs: readonly number[], runs: readonly RunResult[]): number {
   if (!isTime(key, runs)) return logarithmicFrom;
-  return scaleOf(key, xs, runs) === "logarithmic" ? 0 : Infinity;
+  // Latency is proportional to most times, which only shows if both axes have the same kind of scale.
+  return scaleOf(key, xs) === "logarithmic" ? 0 : Infinity;
 }
 
 /** These keys have their units in their titles, which an axis puts into brackets. */
@@ -146,7 +140,7 @@ function keyTitle(key: string, runs: readonly RunResult[]): string {
 /** Returns the axis of the varied key, with a tick at each value if there are few. `xs` must be ascending. */
 export function numericAxis(key: string, xs: readonly number[], runs: readonly RunResult[]) {
   const [low, high] = [xs[0]!, xs.at(-1)!];
-  const [doubling, crowded] = [scaleOf(key, xs, runs) === "logarithmic", scaleOf(key, xs, runs) === "square-root"];
+  const [doubling, crowded] = [scaleOf(key, xs) === "logarithmic", scaleOf(key, xs) === "square-root"];
   const axis = {
     title: keyTitle(key, runs) + (doubling ? ", log scale" : crowded ? ", square-root scale" : ""),
     labelExpr: labelled(isInPercent(key) ? ".6~%" : ",~r", isSync(key) ? "datum.value / 1000" : undefined),

@@ -8,6 +8,7 @@ import { phrase } from "../findings/words.ts";
 import { distinct } from "../../sdk/core/lists.ts";
 import { keysIn, thinned, withRuns } from "../series/excerpt.ts";
 import type { Measure } from "../series/measures.ts";
+import { valueTitle } from "../series/names.ts";
 import type { Setting } from "../series/setting.ts";
 import { panelName, titleOf, valuesIn, valueText } from "../series/sweep-points.ts";
 import { number } from "../text.ts";
@@ -125,7 +126,9 @@ const layer = [
 /** `room` is the width in px of a column, or the height of all rows. */
 function axisOf(field: "x" | "y", key: string, values: readonly (string | number)[], room: number, { runs }: Setting) {
   const labels = values.map((value) =>
-    typeof value === "number" && value >= 1000 ? number(value) : valueText(key, value),
+    typeof value === "number" && value >= 1000
+      ? number(value)
+      : (valueTitle(key, value, runs) ?? valueText(key, value)),
   );
   const isTurned = field === "x" && labels.some((label) => advance(label, smallestText) > room);
   const axis = {

@@ -15,6 +15,8 @@ export interface Entry {
   /** The label of the series, so that a winner that failed a check says so. */
   readonly name: string;
   readonly runs: readonly RunResult[];
+  /** This is set if it stands for a setting of the only protocol. */
+  readonly isSetting?: true;
 }
 
 export interface Point {
@@ -98,7 +100,7 @@ export const panelFor = ({ panel, key, x }: Point): string =>
 /** The numbers of leaders are names. */
 export const isOrdered = ({ x, key }: Point): boolean => typeof x === "number" && key !== "leader";
 
-export const shownValue = ({ key, x }: Point): string => valueWord(key!, x);
+export const shownValue = (point: Point): string => valueWord(point.key!, point.x, runsAt([point]));
 
 /** Returns, for example, "with 5 or 20 clients per site", or "" if the sweep has one panel. */
 export function withPanels(points: readonly Point[], word = "with"): string {

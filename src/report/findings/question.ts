@@ -1,5 +1,6 @@
 /** Says what an experiment asks, if no plan does. */
 import type { RunResult } from "../../bench/result/result.ts";
+import { workloadTitle } from "../series/names.ts";
 import { valueNamed } from "../series/spoken.ts";
 import { titleOf } from "../series/sweep-points.ts";
 import type { Metric } from "./metrics.ts";
@@ -25,5 +26,5 @@ export function questionFor(metric: Metric, points: readonly Point[]): string {
   if (key !== null) return `How does the ${what} of ${names[0]} depend on the ${titleOf(key, runsAt(points))}?`;
   const [{ conflictRate, workload }] = runsAt(points) as [RunResult];
   const rate = conflictRate?.nominal;
-  return `${names[0]} ${typeof rate === "number" ? `at ${valueNamed("conflict", rate)}` : `under the workload ${workload.name}`}`;
+  return `${names[0]} ${typeof rate === "number" ? `at ${valueNamed("conflict", rate)}` : `under ${workloadTitle(runsAt(points)) || `the workload ${workload.name}`}`}`;
 }

@@ -1,4 +1,6 @@
 /** The small tables that a paper has room for: throughput and latency, with a row for each series. */
+import { spoken } from "../figures/labels.ts";
+import { valueTitle } from "../series/names.ts";
 import { endingOf } from "../figures/figures.ts";
 import { pooled } from "../figures/theme.ts";
 import { mainMeasures, meanMeasureOf, type Measure, sitePercentilesOf } from "../series/measures.ts";
@@ -47,7 +49,7 @@ function sweptTables(measure: Measure, key: string, setting: Setting): Compact[]
   const title = `${measure.title} in ${measure.unit}, by ${titleOf(key, setting.runs)}`;
   const repeats = points.some(({ runs }) => runs > 1) ? ": medians of the runs" : "";
   const rowsOf = (panel: string) => [
-    ...(panel === "" ? [] : [[`${panel}:`, ...xs.map(() => "")].map(plainCell)]),
+    ...(panel === "" ? [] : [[`${spoken(panel, series)}:`, ...xs.map(() => "")].map(plainCell)]),
     ...series.map(({ label, runs }) => {
       const own = runs.filter((run) => panelName(panelOf(run, key, setting)) === panel).map(({ result }) => result);
       const byValue = Map.groupBy(own, ({ varied }) => varied![key]);
@@ -59,7 +61,9 @@ function sweptTables(measure: Measure, key: string, setting: Setting): Compact[]
     name: measure.name + endingOf({ key }) + suffix(setting),
     title: pooled(title, setting, measure) + repeats,
     notes: mirrorNote(measure, setting.runs),
-    columns: [titleOf(key, setting.runs), ...xs.map((x) => valueText(key, x))].map(plainColumn),
+    columns: [titleOf(key, setting.runs), ...xs.map((x) => valueTitle(key, x, setting.runs) ?? valueText(key, x))].map(
+      plainColumn,
+    ),
     rows: panels.flatMap(rowsOf),
   }));
 }

@@ -6,12 +6,11 @@ import { namer, type Setting } from "./setting.ts";
 /** A figure may show only some runs of its series, and `Setting.runs` then has only those. */
 export function namedSeries({ series, runs: shown }: Setting): NamedRuns[] {
   const isShown = new Set(shown);
-  // Series that are the kinds of read of one protocol share its name, and only their labels differ.
-  const isShared = (name: string): boolean => series.filter((other) => other.name === name).length > 1;
-  return series
-    .map(({ name, label, runs }) => ({
-      name: isShared(name) ? label : name,
-      runs: runs.map(({ result }) => result).filter((run) => isShown.has(run)),
+  // Series that are the settings of one protocol share its name.
+  return [...Map.groupBy(series, ({ name }) => name)]
+    .map(([name, own]) => ({
+      name,
+      runs: own.flatMap(({ runs }) => runs.map(({ result }) => result)).filter((run) => isShown.has(run)),
     }))
     .filter(({ runs }) => runs.length > 0);
 }

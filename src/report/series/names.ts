@@ -55,3 +55,19 @@ export const placeIn = (runs: readonly RunResult[]): "site" | "replica" =>
 
 /** Returns the words for a latency that is computed for each site and then averaged. */
 export const averaged = (runs: readonly RunResult[]): string => `averaged over ${placeIn(runs)}s`;
+
+/** Returns the title that a run's workload gives to its value of a varied key, which may have the workload's name in front. */
+export const titleIn = ({ workload, workloadTitles = {} }: RunResult, key: string): string | undefined =>
+  Object.entries(workloadTitles).find(([option]) => [option, `${workload.name}.${option}`].includes(key))?.[1];
+
+/** Returns the title of a value of a varied key, or undefined if it has none. */
+export function valueTitle(key: string, value: unknown, runs: readonly RunResult[]): string | undefined {
+  const run = runs.find(({ varied }) => varied?.[key] === value);
+  return run && titleIn(run, key);
+}
+
+/** Returns the title of the workload, such as "YCSB A", or "" unless all runs have the same one. */
+export function workloadTitle(runs: readonly RunResult[]): string {
+  const [first = "", ...others] = runs.map(({ workloadTitles = {} }) => Object.values(workloadTitles).join(", "));
+  return others.every((other) => other === first) ? first : "";
+}

@@ -1,9 +1,7 @@
 /** Finds the runs of a sweep that compare kinds of read. */
-import { readKinds } from "../../sdk/core/read-kind.ts";
 import { readByIn, type RunResult } from "../../bench/result/result.ts";
 import { median } from "../../bench/result/interval.ts";
 import { panelOf } from "./families.ts";
-import { styleOf } from "./style.ts";
 import type { Setting } from "./setting.ts";
 import { panelName } from "./sweep-points.ts";
 import { distinct } from "../../sdk/core/lists.ts";
@@ -20,22 +18,6 @@ export function kindsCompared(setting: Setting): RunResult[] | undefined {
     .map((runs) => runs.map(({ result }) => result))
     .filter((runs) => distinct(runs.map(readByIn)).length > 1)
     .sort((a, b) => median(b.map(shareOfReads)) - median(a.map(shareOfReads)))[0];
-}
-
-/** If there is only one protocol, makes its kinds of read the series, since they are what the reader compares. */
-export function kindsAsSeries(setting: Setting): Setting {
-  const [only, ...others] = setting.series;
-  if (only === undefined || others.length > 0 || kindsCompared(setting) === undefined) return setting;
-  const series = [...Map.groupBy(only.runs, ({ result }) => readByIn(result))].map(([kind, runs]) => ({
-    ...only,
-    label: `${only.label}, ${kind}`,
-    style: styleOf(readKinds.indexOf(kind)),
-    runs: runs.map(({ result, curves }) => ({
-      curves,
-      result: { ...result, varied: { ...result.varied, "read-by": "" } },
-    })),
-  }));
-  return { ...setting, series, runs: series.flatMap(({ runs }) => runs.map(({ result }) => result)) };
 }
 
 function shareOfReads({ latencyMs: { byOperation, response } }: RunResult): number {

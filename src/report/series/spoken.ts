@@ -2,7 +2,7 @@
 import type { Conditions } from "../../bench/result/conditions.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import { size } from "../text.ts";
-import { connectionNames, placeIn, readNames, transportNames } from "./names.ts";
+import { connectionNames, placeIn, readNames, titleIn, transportNames, valueTitle } from "./names.ts";
 import { isSync, scaled, withUnit } from "./sweep-points.ts";
 import { timeNamed } from "./times.ts";
 
@@ -30,16 +30,17 @@ const wordings: Readonly<Record<string, string>> = {
 };
 
 /** Returns a value without its key or unit. */
-export function valueWord(key: string, value: Conditions[string]): string {
+export function valueWord(key: string, value: Conditions[string], runs: Runs = []): string {
   if (key === "transport")
     return value === "sim" ? "in the simulator" : (transportNames[String(value)] ?? String(value));
-  if (typeof value !== "number") return String(value);
+  if (typeof value !== "number") return valueTitle(key, value, runs) ?? String(value);
   if (key === "valueBytes") return value < 1024 ? `${value}-byte` : size(value);
   return String(scaled(key, value));
 }
 
 /** `values` are `valueWord`s, as in "0 to 10", for which this returns "0 to 10 % conflicts". */
 export function valuesNamed(key: string, values: string, runs: Runs): string {
+  if (runs.some((run) => titleIn(run, key) && typeof run.varied?.[key] === "string")) return values;
   if (isSync(key) && /\d$/.test(values)) return `syncs of ${values} ms`;
   if (timeNamed(key, runs) !== null) return `${key === "topology" ? "round trips of " : `${key}=`}${values} ms`;
   if (key === "leader" && /^(best|worst)$/.test(values)) return `the ${values} leader`;
@@ -62,7 +63,7 @@ export const fromOn = (key: string, value: string, runs: Runs): string =>
   isSync(key) ? `with ${valuesNamed(key, value, runs)} or more` : `from ${valuesNamed(key, value, runs)} on`;
 
 export const valueNamed = (key: string, value: Conditions[string], runs: Runs = []): string =>
-  valuesNamed(key, valueWord(key, value), runs);
+  valuesNamed(key, valueWord(key, value, runs), runs);
 
 export const settingsNamed = (settings: Conditions, runs: Runs = []): string =>
   Object.entries(settings)

@@ -126,6 +126,11 @@ export function styleOf(index: number, variant = 0): SeriesStyle {
   };
 }
 
+/** The values of a setting have colours that no protocol has. The first three differ in grey too. */
+export const valueColours = ["#E69F00", "#0091A1", "#4B2E83", "#E8707A", "#6B8E23", "#8C8C8C", "#8B4513", "#56B4E9"];
+
+export const styleOfValue = (index: number): SeriesStyle => ({ ...styleOf(index), colour: at(valueColours, index) });
+
 function at<T>(list: readonly T[], index: number): T {
   return list[index % list.length]!;
 }

@@ -74,7 +74,7 @@ export function answerTable(
   };
 }
 
-/** Series with the same cells and the same tolerance are one curve. The best on average comes first. */
+/** Series with the same cells and the same tolerance are one curve. The best on average comes first, but settings keep their order. */
 function curvesIn({ measure }: Metric, columns: readonly Standing[]) {
   const rows = seriesAt(columns.map(({ point }) => point)).map(([name, all]) => {
     const logs = medians(contenders(measure, all)).map((value) => Math.log(value || 1e-9));
@@ -87,6 +87,7 @@ function curvesIn({ measure }: Metric, columns: readonly Standing[]) {
       isBaseline: all[0]!.runs.some(isBaseline),
     };
   });
+  if (columns[0]!.point.entries[0]?.isSetting) return rows.map((row) => ({ ...row, names: [row.name] }));
   const alike = Map.groupBy(rows, (row) => JSON.stringify([row.cells, row.tolerated, row.isBaseline]));
   return [...alike.values()]
     .map((own) => ({ ...own[0]!, names: own.map(({ name }) => name) }))

@@ -30,7 +30,9 @@ test("low conflict rates have room and labels in per cent, and close series have
 test.each([
   ["conflict", [0, 0.25, 0.5, 1], "linear", "conflict rate (%)"],
   ["conflict", [0, 0.02, 1], "sqrt", "conflict rate (%), square-root scale"],
-  ["clients", [1, 4, 64], "log", "clients per site, log scale"],
+  ["clients", [1, 2, 5, 10, 20, 30], "linear", "clients per site"],
+  ["clients", [1, 25, 50, 75, 100], "linear", "clients per site"],
+  ["clients", [1, 8, 128], "log", "clients per site, log scale"],
   ["epsilon", [0, 4, 7], "linear", "clock uncertainty (ms)"],
 ])("the axis of %s over %j is %s, and says so", (key, xs, type, title) => {
   expect(numericAxis(key, xs, [])).toMatchObject({ scale: { type }, axis: { title } });

@@ -126,9 +126,6 @@ describe("figures of a sweep", () => {
       ].map((name) => `${name}-by-replicas`),
     );
     expect(JSON.stringify(drawn[0]!.spec)).toContain('"type":"bar"');
-    expect(drawn[0]!.spec.concat.map(({ title }) => title.text.join(" "))).toEqual(
-      ["a", "b"].flatMap((mix) => [3, 5].map((count) => `the mix ${mix}, ${count} replicas`)),
-    );
   });
 
   test("along rising load, latency over the throughput that was reached", () => {

@@ -1,0 +1,77 @@
+import { expect, test } from "vitest";
+import { answerTo } from "../../../src/report/findings/answer.ts";
+import { sweptSettings } from "../../../src/report/series/families.ts";
+import { styleOf, stylesOf, valueColours } from "../../../src/report/series/style.ts";
+import { figuresOf, resultOf, run, sourceOf } from "../fixture.ts";
+
+const values = { mix: ["c", "a", "b"], replicas: [1, 5], clients: [1, 10, 30] };
+
+/** Each run has its own throughput, which is highest for the last mix. */
+const throughputAt = (protocol, { mix = "c", replicas, clients = 0 }) =>
+  1000 * (1 + values.mix.indexOf(mix)) + 100 * protocol + 10 * replicas + clients / 10;
+
+const swept = ([first, second], protocols) => {
+  const points = values[first].flatMap((a) => values[second].map((b) => ({ [first]: a, [second]: b })));
+  const runs = points.flatMap((varied) =>
+    protocols.map((protocol) =>
+      run(protocol, {
+        varied,
+        throughputOpsPerSec: throughputAt(protocol, varied),
+        workloadTitles: { mix: `Load ${(varied.mix ?? "a").toUpperCase()}` },
+      }),
+    ),
+  );
+  const vary = [first, second].map((key) => ({ key, values: values[key] }));
+  return sourceOf({ ...resultOf(...runs), sweep: { vary } }, []);
+};
+
+const figureOf = (source, name) => figuresOf(source).find((one) => one.name === name);
+const paper = { paper: true, width: 284, height: 580, part: 0 };
+const [loads, sizes] = [
+  ["Load C", "Load A", "Load B"],
+  ["1 replica", "5 replicas"],
+];
+
+test.each([
+  [["mix", "replicas"], [0], loads, sizes],
+  [["mix", "replicas"], [0, 1, 2, 3], loads, sizes],
+  [["replicas", "mix"], [0], sizes, loads],
+])(
+  "of %j, the first groups the bars and the second colours them, for the protocols %j",
+  (keys, protocols, groups, colours) => {
+    const figure = figureOf(swept(keys, protocols), "throughput-by-replicas");
+    for (const { spec, facet, data } of [figure.spec, figure.drawFor(paper)]) {
+      expect(spec.encoding.x.sort).toEqual(groups);
+      expect(spec.layer[0].encoding.color.scale).toEqual({
+        domain: colours,
+        range: valueColours.slice(0, colours.length),
+      });
+      expect(facet.sort.length).toBeGreaterThan(Math.min(1, protocols.length - 1));
+      const own = data.values.filter(({ panel }) => panel === run(0).title);
+      expect(own).toHaveLength(6);
+      const bar = own.find(({ x, series }) => ["5 replicas", "Load A"].every((one) => one === x || one === series));
+      expect(bar.median).toBe(throughputAt(0, { mix: "a", replicas: 5 }));
+    }
+    expect(figure.spec.facet.sort).toHaveLength(protocols.length);
+  },
+);
+
+test("the settings of one protocol are lines of one panel, and the figure names a workload that has a title", () => {
+  const figure = figureOf(swept(["clients", "replicas"], [0]), "throughput-by-clients");
+  expect(figure.spec.facet).toBeUndefined();
+  expect(figure.spec.usermeta.series.map(({ label }) => label)).toEqual(sizes.map((one) => `${run(0).title}, ${one}`));
+  expect(figure.spec.title.text[0]).toMatch(/^Load A: /);
+  expect(figure.drawFor(paper).title.text).toBe("Load A");
+  expect(figureOf(swept(["clients", "replicas"], [0, 1]), "throughput-by-clients").spec.facet.sort).toEqual(sizes);
+});
+
+test("the table of one protocol has its settings in the typed order", () => {
+  const source = swept(["mix", "replicas"], [0]);
+  const [{ settings }] = sweptSettings([source], stylesOf(source.result.runs));
+  const { cells } = answerTo({ measure: "throughput" }, settings[0], "replicas").parts[0].table;
+  expect(cells.slice(1).map(([name]) => name)).toEqual(loads.map((one) => `${run(0).title} with ${one}`));
+});
+
+test("no protocol has the colour of a value", () => {
+  for (let index = 0; index < 12; index++) expect(valueColours).not.toContain(styleOf(index).colour);
+});
