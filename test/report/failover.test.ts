@@ -5,6 +5,7 @@ import { extraWarmupOf, runsOf } from "../../src/bench/plan/planned.ts";
 import { compareResults } from "../../src/bench/result/comparison.ts";
 import { longestWait } from "../../src/bench/result/metric.ts";
 import type { RunResult } from "../../src/bench/result/result.ts";
+import { starvation } from "../../src/bench/result/starved.ts";
 import { healthySites } from "../../src/bench/run/healthy-sites.ts";
 import { planSweep, sweepJobs } from "../../src/bench/sweep/plan.ts";
 import type { Fault } from "../../src/cluster/faults/scenario.ts";
@@ -225,4 +226,12 @@ test("a slow follower starves its own site alone, and distance starves none", si
   expect(detail?.match(/\b[A-C]\b/g)).toHaveLength(2);
   expect(withoutNumbers(detail)).toMatchSnapshot();
   expect(await starved({ scenario: undefined, "read-by": "lease", set: ["reads=0.99"] })).toBeUndefined();
+});
+
+test("sites that a protocol stopped serving get no second warning", simulation, async () => {
+  const cut = { protocol: ["epaxos"], topology: "even-20ms", replicas: "5", scenario: "quorum-loss", duration: "15s" };
+  const [run] = await simulated({ ...cut, conflict: "0.3", set: ["ask=own"] });
+  expect(starvation(run)).not.toBeNull();
+  expect(reported(run)[0].answer.notes.map(({ kind }) => kind)).toContain("outage");
+  expect(run.warnings.map(({ rule }) => rule)).not.toContain("starved");
 });
