@@ -237,3 +237,21 @@ it("a section that varies a setting is not named after one value of it", () => {
   const sections = sectionsOf(swept("read-by", ["log", "lease"], 0), swept("conflict", [0, 1], 1));
   expect(sections.flatMap((section) => [headingOf(section), section.title]).join()).not.toContain("none");
 });
+
+it("each case of a sweep is named after its values", () => {
+  const points = ["ring", "chained"].flatMap((scenario) => ["log", "lease"].map((readBy) => ({ scenario, readBy })));
+  const runs = points.map((point) =>
+    run(0, { ...point, varied: { scenario: point.scenario, "read-by": point.readBy } }),
+  );
+  const vary = [
+    { key: "scenario", values: ["ring", "chained"] },
+    { key: "read-by", values: ["log", "lease"] },
+  ];
+  const cases = sectionsOf(sourceOf({ ...resultOf(...runs), sweep: { vary } })).filter(({ answer }) => answer === null);
+  expect(cases.map(headingOf)).toEqual([
+    "With ring and reads through the log",
+    "With ring and lease reads",
+    "With chained and reads through the log",
+    "With chained and lease reads",
+  ]);
+});
