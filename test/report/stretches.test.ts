@@ -33,15 +33,15 @@ function drawTable(seed) {
   return Array.from({ length }, (_, at) => rows.map((row) => row[at]));
 }
 
-function answerTo(table, measure, versus) {
+function answerTo(table, measure, versus, tails = table) {
   const runs = table.flatMap((column, at) =>
     column.flatMap((value, protocol) => {
       if (value === null) return [];
-      const conflict = at / 10;
+      const [conflict, p99] = [at / 10, tails[at][protocol]];
       const one = run(protocol, { title: `Protocol ${letters[protocol]}`, siteCount: 1, varied: { conflict } });
       // With this many requests, the sampling error is too small to decide anything.
-      const response = { count: 1e9, mean: value, min: value, p50: value, p90: value, p95: value, p99: value };
-      const latencyMs = { ...one.latencyMs, response: { ...response, p999: value, max: value } };
+      const response = { count: 1e9, mean: value, min: value, p50: value, p90: value, p95: value };
+      const latencyMs = { ...one.latencyMs, response: { ...response, p99, p999: p99, max: p99 } };
       const sites = one.sites.map((site) => ({ ...site, latencyMs, throughputOpsPerSec: value }));
       const rates = {
         completed: 1e9,
@@ -58,7 +58,7 @@ function answerTo(table, measure, versus) {
 
 /** Returns the indexes of the points that a sentence is about. */
 function pointsIn(text, length) {
-  const [, word, values] = /^(Up to|From|At) (.+?) % conflicts/.exec(text);
+  const [, word, values] = /^(Up to|From|At) (.+?) % conflicts/.exec(text[0].toUpperCase() + text.slice(1));
   return values.split(/, | and /).flatMap((span) => {
     const numbers = span.match(/\d+/g).map((value) => value / 10);
     const [from, to] = [word === "Up to" ? 0 : numbers[0], word === "From" ? length - 1 : numbers.at(-1)];
@@ -96,28 +96,51 @@ const aheadOfPair = (table, isMore) =>
     }),
   );
 
-/** Returns the kind of the sentence. Each column has a value for each protocol that the sentence may name. */
-function checkSentence(text, columns, isMore) {
-  const isComplete = columns.every((column) => column.every(({ value }) => value !== null));
+/** A difference below 5 % is a tie. */
+const tiedWith = (best) => (one) => gap(one, best) < 0.05;
+
+/** Returns the protocols that a sentence must name as the best of a column. Those that beat the better one of a pair do not count. */
+function bestOf(column, compared, isMore) {
+  const sorted = column.filter(({ value }) => value !== null).sort((a, b) => (a.value - b.value) * (isMore ? -1 : 1));
+  const ranked = sorted.filter((one) => column.indexOf(one) < compared);
+  const others = sorted.filter(tiedWith(ranked[0]));
+  const tied = [...ranked.filter(tiedWith(ranked[0])), ...others.filter(tiedWith(others[0]))];
+  return { tied: [...new Set(tied)], next: ranked.find((one) => !tied.includes(one)), sorted };
+}
+
+/** Returns the kinds of the sentence. It compares the first `compared` protocols, and names others that share a win. */
+function checkSentence(whole, table, compared, isMore) {
+  const [text, ...clauses] = whole.split(/; (?=Protocol)/);
+  const points = pointsIn(text, table.length);
+  const columns = points.map((at) => table[at].map((value, protocol) => ({ value, letter: letters[protocol] })));
+  const isComplete = columns.every((column) => column.slice(0, compared).every(({ value }) => value !== null));
   expect(text.includes("do not show who")).toBe(!isComplete);
-  if (!isComplete) return "missing";
+  if (!isComplete) return ["missing"];
   const [claim, margin] = text.split(/ ha(?:s|ve) the | are level in /);
   const winners = lettersIn(claim);
-  const ratios = columns.map((column) => {
-    const sorted = column.toSorted((a, b) => (a.value - b.value) * (isMore ? -1 : 1));
-    // A difference below 5 % is a tie.
-    const tied = sorted.filter((one) => gap(one, sorted[0]) < 0.05);
-    expect(new Set(winners)).toEqual(new Set(tied.map(({ letter }) => letter)));
-    const next = sorted[tied.length];
-    if (next === undefined) return null;
-    const runnersUp = sorted.filter(({ value }) => value === next.value).map(({ letter }) => letter);
-    expect(lettersIn(margin)).toEqual(expect.arrayContaining(runnersUp));
-    return tied.map(({ value }) => value / next.value);
+  const sharersAt = (at) =>
+    clauses.flatMap((clause) => {
+      const [, who, place] = /^(.*) (?:is|are) level with (?:Protocol \w|the best of them) ?([^.]*)/.exec(clause);
+      return place === "" || pointsIn(place, table.length).includes(at) ? lettersIn(who) : [];
+    });
+  const ranks = columns.map((column) => bestOf(column, compared, isMore));
+  const ratios = ranks.map(({ tied, next }, index) => {
+    expect(new Set([...winners, ...sharersAt(points[index])])).toEqual(new Set(tied.map(({ letter }) => letter)));
+    return next ? tied.filter(({ letter }) => winners.includes(letter)).map(({ value }) => value / next.value) : null;
   });
+  const shared = [
+    ...(clauses.length > 0 ? ["partly shared"] : []),
+    ...(winners.some((one) => letters.indexOf(one) >= compared) ? ["shared"] : []),
+  ];
   expect(text.includes(" are level in ")).toBe(ratios.includes(null));
-  if (ratios.includes(null)) return "level";
+  if (ratios.includes(null)) return ["level", ...shared];
+  const runnersUp = ranks.map(({ sorted, next }) =>
+    sorted.flatMap((one) => (one.value === next.value ? one.letter : [])),
+  );
+  const always = runnersUp[0].filter((letter) => runnersUp.every((own) => own.includes(letter)));
+  expect(lettersIn(margin)).toEqual(expect.arrayContaining(compared < table[0].length ? always : runnersUp.flat()));
   checkMargins(text, ratios);
-  return text.includes("falling to") ? "falling" : winners.length > 1 ? "tie" : "win";
+  return [text.includes("falling to") ? "falling" : winners.length > 1 ? "tie" : "win", ...shared];
 }
 
 sampled(test, seedGroups(60, 200))(
@@ -126,19 +149,22 @@ sampled(test, seedGroups(60, 200))(
     const kinds = new Set();
     for (const seed of seeds) {
       const table = drawTable(seed);
-      const [isMore, versus] = [seed % 3 === 0, seed % 5 === 0 ? [0, 1] : undefined];
-      const texts = answerTo(table, isMore ? "throughput" : "response.mean", versus);
-      const columns = table.map((column) =>
-        column.slice(0, versus?.length).map((value, protocol) => ({ value, letter: letters[protocol] })),
-      );
+      const [isMore, versus] = [seed % 3 === 0, seed % 5 < 2 ? [0, 1] : undefined];
+      // In most tables, the p99 has the reverse order of the mean.
+      const tails = table.map((column) => column.map((value) => (value && seed % 7 ? 1e6 / value : value)));
+      const texts = answerTo(table, isMore ? "throughput" : "response.mean", versus, tails);
+      const compared = versus?.length ?? table[0].length;
       try {
         const pair = " than both Protocol A and Protocol B";
         const aboutOthers = texts.at(-1).includes(pair) ? texts.pop().replace(pair, "") : "";
         expect(new Set(lettersIn(aboutOthers))).toEqual(new Set(versus ? aheadOfPair(table, isMore) : []));
         if (aboutOthers !== "") kinds.add("others");
+        if (texts.at(-1).includes("however"))
+          for (const kind of checkSentence(texts.pop(), tails, compared, false))
+            kinds.add(kind === "shared" ? "shared p99" : kind);
         const named = texts.slice(0, maxStretches).map((text) => pointsIn(text, table.length));
         // Only a point with missing runs is skipped, and the answer says so if it leaves any point out.
-        const decided = [...columns.keys()].filter((at) => columns[at].every(({ value }) => value !== null));
+        const decided = [...table.keys()].filter((at) => !table[at].slice(0, compared).includes(null));
         const namedAndDecided = named.flat().filter((at) => decided.includes(at));
         expect(namedAndDecided).toEqual(decided.slice(0, namedAndDecided.length));
         expect([decided.length, named.flat().length]).toContain(namedAndDecided.length);
@@ -146,20 +172,16 @@ sampled(test, seedGroups(60, 200))(
           named.flat().length < table.length ? ["The table has the other points."] : [],
         );
         if (named.flat().length < table.length) kinds.add("cut");
-        for (const [index, points] of named.entries())
-          kinds.add(
-            checkSentence(
-              texts[index],
-              points.map((at) => columns[at]),
-              isMore,
-            ),
-          );
+        for (const text of texts.slice(0, maxStretches))
+          for (const kind of checkSentence(text, table, compared, isMore)) kinds.add(kind);
       } catch (cause) {
         throw new Error(`drawTable(${seed}) is ${JSON.stringify(table)}, and its answer:\n${texts.join("\n")}`, {
           cause,
         });
       }
     }
-    expect(kinds).toEqual(new Set(["cut", "falling", "level", "missing", "others", "tie", "win"]));
+    expect(kinds).toEqual(
+      new Set(["cut", "falling", "level", "missing", "others", "partly shared", "shared", "shared p99", "tie", "win"]),
+    );
   },
 );
