@@ -66,6 +66,13 @@ describe("a run in worker threads", () => {
     expect(Math.max(...processes)).toBeLessThan(3 * 4);
   });
 
+  test("counts the records of scans at the replicas and the load generator, as a simulation does", async () => {
+    const workload = new URL("../../../workloads/ycsb/index.ts", import.meta.url).href;
+    const workloadOptions = { mix: "e", request: "uniform", records: 100, fields: 1, fieldBytes: 8, maxScan: 20 };
+    const { work } = await runUntilServed(threads, settingsWith({ workload, workloadOptions }));
+    for (const { done } of [work.replicas[0], ...work.loads]) expect(done.scan).toBeGreaterThan(0);
+  });
+
   test("loads what the workload wants to be there before, and only then the load begins", async () => {
     const workload = new URL("../../../workloads/ycsb/index.ts", import.meta.url).href;
     const workloadOptions = { mix: "c", request: "uniform", records: 1500, fields: 1, fieldBytes: 8, maxScan: 1 };

@@ -227,6 +227,7 @@ export class ClientsHost implements NodeRole, LoadHost {
       const replies = this.#load.takesTables ? this.#table.read(reader) : 0;
       this.#work.received(from, 0, Math.max(1, replies)); // The cost model gives replies no length, because most are short.
       if (replies > 0) {
+        for (const { result } of this.#table.others) this.#work.carried(result);
         this.#load.replyAll(from, this.#table);
         continue;
       }
