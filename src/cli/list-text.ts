@@ -22,6 +22,10 @@ export const kinds = Object.keys(purposes) as Kind[];
 export interface Entry extends Asked {
   readonly name: string;
   readonly summary: string;
+  /** A plan that is listed by its name has the flags that it stands for, its number of runs, and their length in words. */
+  readonly settings?: readonly string[];
+  readonly runs?: number;
+  readonly length?: string;
   readonly options?: readonly {
     readonly name: string;
     readonly default: OptionValue;
@@ -51,6 +55,9 @@ const described = (entries: readonly Entry[], width: number): string => {
     entries.map(({ name, summary, question }) => [name, question === undefined ? summary : `${question}\n${summary}`]),
     width,
   );
+  const { settings, length } = entries[0]!;
+  if (settings !== undefined)
+    return `${text}\n\nSettings:\n${settings.map((one) => indented(one, 2, width)).join("\n")}\n\n${indented(`${length}.`, 0, width)}`;
   const options = entries.flatMap((entry) => entry.options ?? []);
   if (options.length === 0) return text;
   if (entries.length > 1) return `${text}\n\n${indented(optionsHint, 0, width)}`;

@@ -3,6 +3,9 @@
 /** The minimum time between two updates, in ms. */
 const interval = 100;
 
+/** A planned time counts as much as the time that this share of the work has really taken. */
+const weightOfPlan = 0.05;
+
 /** This is one line that overwrites itself, so a file or a pipe gets none. */
 export class ProgressLine {
   readonly #stream = process.stderr;
@@ -24,13 +27,17 @@ export class ProgressLine {
     this.#stream.write(`\r\u001b[K${text.slice(0, (this.#stream.columns || 80) - 1)}`);
   }
 
-  /** Estimates the remaining time, as in "  12 s left", or returns "" while it is too early. `done` is in 0 … 1. */
-  left(done: number): string {
+  /**
+   * Estimates the remaining time, as in "  12 s left", or returns "" while it is too early. `done` is in 0 … 1. If the
+   * whole work is `planned` to take so many seconds, the estimate starts from there.
+   */
+  left(done: number, planned = 0): string {
     const now = performance.now();
     if (done <= this.#from.done) this.#from = { at: now, done };
-    const part = done - this.#from.done;
-    if (part < 0.01 || done >= 1) return "";
-    const seconds = Math.round(((now - this.#from.at) * (1 - done)) / part / 1000);
+    const weight = planned > 0 ? weightOfPlan : 0;
+    const [part, took] = [done - this.#from.done + weight, (now - this.#from.at) / 1000 + weight * planned];
+    if (part === 0 || (part < 0.01 && took < 1) || done >= 1) return "";
+    const seconds = Math.round((took * (1 - done)) / part);
     return seconds < 60 ? `  ${seconds} s left` : `  ${Math.floor(seconds / 60)} min ${seconds % 60} s left`;
   }
 

@@ -4,11 +4,7 @@ import type { Job } from "../bench/run/job.ts";
 import { clusterKeyOf } from "../bench/run/warm-clusters.ts";
 import { rankingOf } from "../bench/run/ranking.ts";
 import { answersOf } from "../report/terminal/answer.ts";
-
-/** Starting, checking and stopping a cluster takes about this many seconds on two cores. */
-const overhead = { inThreads: 1, inProcesses: 2.5 };
-/** This is the overhead and the warm-up of a run in processes that an earlier one has used. */
-const inWarmProcesses = 2;
+import { roughly, secondsOf } from "./estimate.ts";
 
 /**
  * Returns the last line of an experiment's output, or null if it needs none. `jobs` are those of its runs, and `words` are its
@@ -21,16 +17,10 @@ export function rankingLine(result: ResultFile, jobs: readonly Job[], words: rea
   const keys = jobs.map((job) =>
     isPaired ? clusterKeyOf(isSlowed ? { ...job, plan: { ...job.plan, transport: "tcp" } } : job) : null,
   );
-  const seconds = runs.map((run, index) => {
-    if (run.simulated) return 0;
-    const isWarm = keys[index] !== null && keys.indexOf(keys[index]!) < index;
-    const start =
-      run.warmupMs / 1000 + (run.transport === "inproc" && !isSlowed ? overhead.inThreads : overhead.inProcesses);
-    return (isWarm ? inWarmProcesses : start) + (durationMs ?? run.durationMs) / 1000;
+  const live = runs.flatMap((run, index) => {
+    const inThreads = run.transport === "inproc" && !isSlowed;
+    const key = keys[index] ?? null;
+    return run.simulated ? [] : { key, inThreads, warmupMs: run.warmupMs, durationMs: durationMs ?? run.durationMs };
   });
-  const total = repeats * seconds.reduce((sum, each) => sum + each, 0);
-  return `to rank them, in about ${roughly(total)}: ${command}`;
+  return `to rank them, in about ${roughly(repeats * secondsOf(live))}: ${command}`;
 }
-
-const roughly = (seconds: number): string =>
-  seconds < 95 ? `${10 * Math.max(1, Math.round(seconds / 10))} s` : `${Math.round(seconds / 60)} minutes`;

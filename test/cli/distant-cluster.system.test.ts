@@ -106,3 +106,17 @@ test("the prediction has the cluster's fixed quorum, although another is nearer"
   expect((await paxbench(words, { replies: 10 })).code).toBe(0);
   expect(stored("fixed/result.json").runs[0].prediction.replay).toContain("swiftpaxos.fastMembers=1");
 }, 180_000);
+
+test.each([
+  [1, [1, 0, 0, 0]],
+  [5, [3, 0, 0, 2]],
+])("%i clients in total go to the generators' sites in turn, even in an open loop", async (total, counts) => {
+  const words = `run --cluster cluster.yaml --total-clients ${total} --rate 100 --warmup 300ms --duration 1s --no-report --out total-${total}`;
+  expect((await paxbench(words, { replies: 30 })).code).toBe(0);
+  const [{ sites, prediction }] = stored(`total-${total}/result.json`).runs;
+  expect(sites.map(({ clients }) => clients)).toEqual(counts);
+  const served = sites.filter(({ throughputOpsPerSec }) => throughputOpsPerSec > 0);
+  expect(served).toEqual(sites.filter(({ clients }) => clients > 0));
+  expect(prediction.sites.map(({ site }) => site)).toEqual(served.map(({ site }) => site));
+  expect(prediction.replay).toContain(`--total-clients ${total}`);
+});

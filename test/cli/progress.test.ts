@@ -36,3 +36,18 @@ test("every command that shows progress has --quiet", () => {
   expect(showing.length).toBeGreaterThan(8);
   expect(showing.filter(([, { flags }]) => !("quiet" in flags)).map(([name]) => name)).toEqual([]);
 });
+
+const leftAt = (planned: number, ...steps: [seconds: number, done: number][]): string[] => {
+  const now = vi.spyOn(performance, "now");
+  const line = new ProgressLine({ quiet: true });
+  return steps.map(([seconds, done]) => {
+    now.mockReturnValue(1000 * seconds);
+    return line.left(done, planned).trim();
+  });
+};
+
+test("a planned time is the first estimate, and yields to the real pace", () =>
+  expect(leftAt(600, [0, 0], [600, 0.5])).toEqual(["10 min 0 s left", "9 min 33 s left"]));
+
+test("without a planned time, a second of progress gives an estimate", () =>
+  expect(leftAt(0, [0, 0], [0.5, 0.001], [1, 0.002])).toEqual(["", "", "8 min 19 s left"]));

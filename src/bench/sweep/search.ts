@@ -5,7 +5,7 @@
 import { hadAccident } from "../result/accidents.ts";
 import { boundFor, curveOf, meanLatencyOf } from "../result/capacity.ts";
 import type { RunResult } from "../result/result.ts";
-import type { SweepJob } from "./plan.ts";
+import type { SweepJob, SweepPlan } from "./plan.ts";
 import { clientsOf } from "../plan/planned.ts";
 
 /** Loads do not take turns with each other, so a smaller fall in throughput may be the machine's drift. */
@@ -31,6 +31,14 @@ export function nextLoads(jobs: readonly SweepJob[], resultOf: Results, boundMs:
     if (wanted.length > 0) return wanted;
   }
   return [];
+}
+
+/** Returns jobs like those that a search will run: two loads of each curve. Other sweeps run all of their jobs. */
+export function likelyJobs(jobs: readonly SweepJob[], { searches, axes }: SweepPlan): readonly SweepJob[] {
+  if (!searches) return jobs;
+  const { key } = axes[0]!;
+  const loads = [...new Set(jobs.map(({ varied }) => varied[key]))].slice(0, 2);
+  return jobs.filter(({ varied }) => loads.includes(varied[key]));
 }
 
 /** Returns the lightest and the heaviest load that some protocol needs, as far as its runs at each load show. */

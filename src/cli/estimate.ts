@@ -1,0 +1,66 @@
+/** Estimates how long live runs take. A simulation's time depends on its number of requests, which only the run shows. */
+import { extraWarmupOf } from "../bench/plan/planned.ts";
+import type { Job } from "../bench/run/job.ts";
+import { clusterKeyOf } from "../bench/run/warm-clusters.ts";
+import { shortestWarmup } from "../hosts/runtime/coordinator/warm-up-end.ts";
+import { second } from "../sdk/core/ids.ts";
+import { plural } from "../sdk/core/lists.ts";
+
+/** Starting, checking and stopping a cluster takes about this many seconds on two cores. */
+const overhead = { inThreads: 1, inProcesses: 2.5 };
+/** This is the overhead and the warm-up of a run in processes that an earlier one has used. */
+const inWarmProcesses = 2;
+
+interface LiveRun {
+  /** Runs with the same key use the same processes; see `clusterKeyOf`. */
+  readonly key: string | null;
+  readonly inThreads: boolean;
+  readonly warmupMs: number;
+  readonly durationMs: number;
+}
+
+export function secondsOf(runs: readonly LiveRun[]): number {
+  const warm = new Set<string>();
+  return runs.reduce((total, { key, inThreads, warmupMs, durationMs }) => {
+    const isWarm = key !== null && warm.size === warm.add(key).size;
+    const start = warmupMs / 1000 + (inThreads ? overhead.inThreads : overhead.inProcesses);
+    return total + (isWarm ? inWarmProcesses : start) + durationMs / 1000;
+  }, 0);
+}
+
+/** Returns the seconds that the live ones of these jobs take on an idle machine. */
+export function plannedSeconds(jobs: readonly Job[]): number {
+  const live = jobs.filter(({ plan }) => plan.transport !== "sim");
+  const automatic = shortestWarmup();
+  return secondsOf(
+    live.map((job) => {
+      const { plan, run } = job;
+      const warmup = plan.untilSteady ? Math.min(automatic, plan.warmup) : plan.warmup;
+      return {
+        key: plan.typed.paired === true ? clusterKeyOf(job) : null,
+        inThreads: plan.transport === "inproc",
+        warmupMs: (warmup + extraWarmupOf(plan, run)) / 1000,
+        durationMs: plan.duration / 1000,
+      };
+    }),
+  );
+}
+
+export const roughly = (seconds: number): string =>
+  seconds < 95 ? `${10 * Math.max(1, Math.round(seconds / 10))} s` : `${Math.round(seconds / 60)} minutes`;
+
+/** Says how many runs there are, and how long they take. */
+export function lengthText(jobs: readonly Job[]): string {
+  const { simulated, live } = Object.groupBy(jobs, ({ plan }) => (plan.transport === "sim" ? "simulated" : "live"));
+  const virtual = simulated?.reduce((total, { plan }) => total + (plan.warmup + plan.duration) / second, 0) ?? 0;
+  return [
+    ...(live
+      ? [`${plural(live.length, "live run")}, in about ${roughly(plannedSeconds(live))} on an idle machine`]
+      : []),
+    ...(simulated
+      ? [
+          `${plural(simulated.length, "simulated run")} with ${roughly(virtual)} of virtual time; the real time depends on the number of requests, and the sweep estimates it once it has begun`,
+        ]
+      : []),
+  ].join(", and ");
+}

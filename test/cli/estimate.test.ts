@@ -1,0 +1,31 @@
+import { expect, test } from "vitest";
+import { runDefaults } from "../../src/bench/plan/flags.ts";
+import { planSweep, sweepJobs } from "../../src/bench/sweep/plan.ts";
+import { likelyJobs } from "../../src/bench/sweep/search.ts";
+import { lengthText, plannedSeconds } from "../../src/cli/estimate.ts";
+
+const jobsOf = async (plan, typed = {}, vary = []) => {
+  const flags = { ...runDefaults, protocol: [], set: [], ...typed };
+  const sweep = await planSweep({ flags, typed: new Set(Object.keys(typed)), vary, plan }, ".");
+  return likelyJobs(sweepJobs(sweep), sweep);
+};
+
+test.each([
+  ["ycsb-mixes", 216],
+  ["ycsb-clients", 144],
+])("%s has %i runs, and is planned to take less than half an hour", async (plan, runs) => {
+  // An automatic warm-up takes at least this long where the compiler can be watched.
+  const jobs = await jobsOf(plan, { warmup: "4s" });
+  expect(jobs).toHaveLength(runs);
+  expect(plannedSeconds(jobs)).toBeLessThan(1800);
+});
+
+test("a simulation's duration is not taken for its time", async () => {
+  const jobs = await jobsOf(undefined, { protocol: ["raft"], warmup: "9s", duration: "110s" }, [
+    "transport=sim,inproc",
+  ]);
+  expect(plannedSeconds(jobs)).toBe(120);
+  expect(lengthText(jobs)).toMatch(/^1 live run, in about 2 minutes .*1 simulated run with 2 minutes of virtual time/);
+});
+
+test("a search counts two of its loads", async () => expect(await jobsOf("capacity")).toHaveLength(2 * 2 * 5 * 3));
