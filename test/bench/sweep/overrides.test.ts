@@ -290,9 +290,9 @@ test("the refusal of a plan's alias shows the form that keeps its settings", asy
   expect(valuesIn(points[0].plan, "preVote")).toEqual(["true", "false"]);
 });
 
-describe("the two flags for the number of clients", () => {
-  const countsOf = ({ points }) => points.map(({ plan }) => plan.totalClients ?? `${plan.clientsPerSite} each`);
+const countsOf = ({ points }) => points.map(({ plan }) => plan.totalClients ?? `${plan.clientsPerSite} each`);
 
+describe("the two flags for the number of clients", () => {
   test.each([
     [{ "total-clients": 10 }, { seed: [1] }, { clients: "2" }, [], ["2 each"]],
     [{ clients: 10 }, { seed: [1] }, { "total-clients": "2" }, [], [2]],
