@@ -57,12 +57,13 @@ const inMs = (micros: number): number => Math.round(micros) / 1000;
  * began. The requests of a run then agree with each other, and say nothing of the other rhythms. The factors cover
  * what six seeds showed with 3 to 9 replicas and 1 to 30 clients per site.
  */
-export const rhythmErrorOf = (run: RunResult, isTail: boolean): number => {
+export const rhythmErrorOf = (run: RunResult, isPercentile: boolean): number => {
   const { openLoop, options, paths, leaders, conflictRate } = run;
   if (openLoop || options["think"] || !paths || leaders?.length) return 1;
   // Rhythms differ less if every command takes the slow path in all of them.
-  if (paths.fastRate < 0.1) return isTail ? 1.4 : 1.2;
-  return (conflictRate?.nominal ?? 0) >= 0.9 ? 2 : 1;
+  if (paths.fastRate < 0.1) return isPercentile ? 1.4 : 1.2;
+  if ((conflictRate?.nominal ?? 0) < 0.9) return 1;
+  return isPercentile ? 2 : 1.55;
 };
 
 /** Returns the run with its throughput and response latencies at their lower bounds, and at their upper bounds. */
