@@ -91,3 +91,14 @@ sampled(test, [400, 1280])(
     expect(await figure.locator("figcaption").innerText()).toContain("also the protocols hidden here");
   },
 );
+
+test("after Back, a protocol whose box is not ticked is hidden", async () => {
+  const page = await opened(1280);
+  const figure = page.locator("#throughput-by-conflict");
+  await figure.locator('text[data-label="Protocol A"]:visible').click();
+  await figure.getByRole("link", { name: "SVG" }).click();
+  await page.waitForURL(/\.svg$/);
+  await page.goBack();
+  await expect.poll(() => page.locator(".protocols input:not(:checked)").count()).toBe(1);
+  await expect.poll(() => figure.locator('[data-series="Protocol A"]:visible').count()).toBe(0);
+});

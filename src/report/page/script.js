@@ -36,6 +36,8 @@ function toggle(own) {
 if (list !== null) {
   list.hidden = false;
   list.addEventListener("change", show);
+  // After Back, the browser restores the boxes without an event of their own.
+  addEventListener("pageshow", show);
   list.addEventListener("click", ({ target }) => {
     const button = target.closest("button");
     if (button !== null) single([button.closest("span").querySelector("input")]);

@@ -44,8 +44,8 @@ export const windowWidth = 1036;
 /** The room in px for a replica's line and its name. */
 const replicaWidth = 96;
 
-/** With a `focus`, the scene has only those events, and the faults since the first of them. */
-export const sceneOf = (run: TracedRun, focus?: ReadonlySet<number>): Scene => {
+/** With a `focus`, the scene has only those events, and the faults since the first of them. Only a scene with few decisions can label them. */
+export const sceneOf = (run: TracedRun, focus?: ReadonlySet<number>, labelsDecisions = focus !== undefined): Scene => {
   const { events, replicas } = run;
   const causes = causesOf(events, replicas);
   const { deliveries } = causes;
@@ -58,7 +58,11 @@ export const sceneOf = (run: TracedRun, focus?: ReadonlySet<number>): Scene => {
   const until = events[end - 1]?.at ?? 0;
   const isLost = (index: number, event = events[index]!): boolean =>
     event.type === "sent" && !deliveries.has(index) && event.due <= until;
-  const labelled = new Set(shown.filter((index) => hasLabel(run, index, isLost(index), focus !== undefined)));
+  const labelled = new Set(
+    shown.filter((index) =>
+      events[index]!.type === "decided" ? labelsDecisions : hasLabel(run, index, isLost(index), focus !== undefined),
+    ),
+  );
   const axis = axisOf(
     shown.map((index) => ({ at: events[index]!.at, hasLabel: labelled.has(index) })),
     top + 24,
@@ -107,8 +111,6 @@ const hasLabel = ({ events, replicas }: TracedRun, index: number, isLost: boolea
       return false;
     case "started":
       return event.at > 0;
-    case "decided":
-      return isFocused;
     case "executed":
       return isFocused || !executesMore(events, index);
     case "sent":

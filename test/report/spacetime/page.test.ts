@@ -78,6 +78,22 @@ describe("a space-time diagram", () => {
     expect(Math.min(...rows.slice(1).map((y, index) => y - rows[index]))).toBeGreaterThanOrEqual(14);
   });
 
+  test("of a short walk labels each decision, in a row of its own", () => {
+    const decisions = [1, 2].map((lane) => ({
+      at: 60_000,
+      lane,
+      type: "decided",
+      position: 0,
+      command: `${lane}.1`,
+      attributes: null,
+    }));
+    const short = spacetimePage(runOf([...put, ...decisions]), { ...caption, isMinimal: true });
+    const labels = [...short.matchAll(/<text class="label"[^>]* y="([\d.]+)"[^>]*>([^<]* decides [^<]*)/g)];
+    expect(labels.map(([, , text]) => text)).toEqual(["replica 1 decides 1.1", "replica 2 decides 2.1"]);
+    expect(labels[1][1] - labels[0][1]).toBeGreaterThanOrEqual(14);
+    expect(short).toContain("messages to itself are not drawn");
+  });
+
   test("keeps the ballots of a message, and leaves out its payloads", () =>
     expect(messageText("accept", "ballot=(1,0) command=0.1(0.0 txn(get a; get b))")).toBe(
       "accept ballot=(1,0) command=0.1",
