@@ -41,12 +41,21 @@ test.each([
 });
 
 test.each([
-  ["Atlas (f=1)", "f: failures tolerated, 2 unless stated"],
-  ["A, b", "f: failures tolerated, 2 unless stated; f=1 for A, b"],
-])("the label %s is printed as it is, and the caption keeps the unequal tolerance", (text, note) => {
-  const [{ tables }] = sectionsOf(...selected([source], { label: [`atlas=${text}`, "atlas2=Atlas (f=2)"] }));
-  expect(tables[0].rows.map(([name]) => name.text)).toEqual([text, "Atlas (f=2)", "Omni-Paxos"]);
-  expect(tables[0].notes).toContain(note);
+  ["Atlas", "Atlas (f=1)", "Atlas (tolerates 1 failure)"],
+  ["Atlas, f=10", "Atlas, f=10 (f=1)", "Atlas, f=10 (tolerates 1 failure)"],
+  ["Atlas (f=1)", "Atlas (f=1)", "Atlas (f=1)"],
+  ["A, tolerates 1 failure", "A, tolerates 1 failure", "A, tolerates 1 failure"],
+])("with the label %s, tables and figures state the lower tolerance once", (text, inTable, inFigure) => {
+  const [{ tables, figures }] = sectionsOf(...selected([source], { label: [`atlas=${text}`, "atlas2=Atlas (f=2)"] }));
+  expect(tables[0].rows.map(([name]) => name.text)).toEqual([inTable, "Atlas (f=2)", "Omni-Paxos"]);
+  expect(tables[0].notes).toContain("f: failures tolerated, 2 unless stated");
+  expect(figures[0].spec.usermeta.series.map(({ label }) => label)).toEqual([inFigure, "Atlas (f=2)", "Omni-Paxos"]);
+});
+
+test("a plan's title does not hide a lower tolerance", () => {
+  const result = { ...source.result, sweep: { vary: [], titles: { atlas: "Fast" } } };
+  const [{ figures }] = sectionsOf({ ...source, result });
+  expect(figures[0].spec.usermeta.series[0].label).toBe("Fast (tolerates 1 failure)");
 });
 
 test.each([
@@ -60,6 +69,7 @@ test.each([
   [{ label: ["atlas=A", "Atlas=B"] }, "atlas already has a label"],
   [{ label: ["atlas=A", "atlas2=A"] }, "atlas2 has the same label"],
   [{ label: ["atlas2=Atlas (f=1)"] }, "atlas has the same label"],
+  [{ label: ["atlas2=Atlas (tolerates 1 failure)"] }, "atlas has the same label"],
 ])("%j is refused", (flags, message) => {
   expect(() => selected([source], flags)).toThrow(UsageError);
   expect(() => selected([source], flags)).toThrow(message);

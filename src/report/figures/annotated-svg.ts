@@ -37,6 +37,8 @@ export class AnnotatedSvgRenderer extends SVGStringRenderer {
   }
 
   override attr(mark: DrawnMark, item: DrawnItem, emitters: unknown, tag?: string | null): Attributes {
+    // A style can give an image its address without Vega's loader, and the renderers of PNG and PDF would open it.
+    if (mark.marktype === "image") throw new Error("it has an image; allowed: no URL and no other file");
     const attributes = super.attr(mark, item, emitters, tag);
     if (mark.marktype === "group") return attributes;
     const name = mark.role === "legend-symbol" ? item.datum?.value : [item.text ?? []].flat().join(" ");

@@ -14,6 +14,7 @@ export const margin = 1;
 const attempts = 5;
 
 export interface ColumnFigure extends PaperMeta {
+  readonly spec: TopLevelSpec;
   readonly svg: string;
 }
 
@@ -38,15 +39,16 @@ export async function inColumn(
 async function fitted(figure: ReportFigure, height: number, part: number): Promise<ColumnFigure> {
   let [width, stretch] = [usualWidth, 0];
   for (let attempt = 1; ; attempt++) {
-    const { usermeta, ...spec } = figure.drawFor({ paper: true, width, height, part, stretch }, printable);
-    const svg = await toSvg(JSON.parse(printable(JSON.stringify(spec))) as TopLevelSpec);
+    const { usermeta, ...rest } = figure.drawFor({ paper: true, width, height, part, stretch }, printable);
+    const spec = JSON.parse(printable(JSON.stringify({ ...rest, usermeta: { paper: true } }))) as TopLevelSpec;
+    const svg = await toSvg(spec);
     const meta = usermeta as unknown as PaperMeta;
     const spare = columnWidth - 2 * margin - sizeOf(svg).width;
     // A figure that has to be divided has no room to grow.
     const lacking = meta.parts === 1 && height === heights[0] ? heightForLegend(svg) - sizeOf(svg).height : 0;
     stretch += Math.max(0, lacking);
     const isGood = lacking <= 0 && spare >= 0 && (spare <= 12 || attempt > 1);
-    if (isGood || attempt === attempts) return { ...meta, svg };
+    if (isGood || attempt === attempts) return { ...meta, spec, svg };
     // If the first correction was not enough, the widest part shrinks more slowly than the plot.
     width = Math.max(narrowest, width + spare * attempt ** 2);
   }

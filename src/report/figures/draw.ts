@@ -1,11 +1,11 @@
 /** Renders Vega-Lite specifications to SVG and PNG, with the same bytes on every machine. */
 import { renderAsync } from "@resvg/resvg-js";
-import { parse, renderModule, resetSVGDefIds, textMetrics, View, type DrawnMark } from "vega";
+import { parse, renderModule, resetSVGDefIds, textMetrics, View, type DrawnMark, type LoggerInterface } from "vega";
 import { compile, type TopLevelSpec } from "vega-lite";
+import { excerpt } from "../../sdk/core/spelling.ts";
 import { html } from "../html.ts";
 import { advance, boldAdvance, fontFiles, printable } from "./font.ts";
 import { AnnotatedSvgRenderer } from "./annotated-svg.ts";
-import { legendRows } from "./theme.ts";
 
 /** Vega's own types omit these. */
 declare module "vega" {
@@ -47,13 +47,32 @@ const disguised = (spec: TopLevelSpec): TopLevelSpec => {
 
 const undisguised = (svg: string): string => svg.replaceAll(new RegExp(`(${inherited})${wordJoiner}`, "g"), "$1");
 
+/** Stacks the legends above a figure. Vega-Lite passes this on to Vega, but its schema forbids it in a `.vl.json` file. */
+function legendRows({ usermeta }: TopLevelSpec): object {
+  const place = usermeta?.["paper"]
+    ? { anchor: "middle", frame: "bounds", center: true, offset: 9 }
+    : { anchor: "start", offset: 14 };
+  return { layout: { top: { direction: "vertical", margin: 4, ...place } } };
+}
+
 /** Draw only one figure at a time. Vega numbers the parts of all drawings with one counter, which this resets. */
-async function inView<T>(spec: TopLevelSpec, draw: (view: View) => Promise<T>): Promise<T> {
+async function inView<T>(spec: TopLevelSpec, draw: (view: View) => Promise<T>, logger?: LoggerInterface): Promise<T> {
   resetSVGDefIds();
-  const config = { legend: legendRows({ anchor: "start", offset: 14 }) };
-  const view = new View(parse(compile(disguised(spec), { config }).spec), { renderer: "none" });
+  // Vega asks its loader for all data, images and links, and draws the figure without those that it does not get.
+  let refusal: Error | undefined;
+  const refuse = (uri: unknown): Promise<never> =>
+    Promise.reject(
+      (refusal ??= new Error(`it refers to "${excerpt(String(uri))}"; allowed: no URL and no other file`)),
+    );
+  // Its SVG renderer fails outside of any promise that we could await if a link is rejected.
+  const sanitize = (uri: string) => refuse(uri).catch(() => ({ href: "" }));
+  const loader = { load: refuse, sanitize, http: refuse, file: refuse };
+  const compiled = compile(disguised(spec), { config: { legend: legendRows(spec) }, ...(logger && { logger }) });
+  const view = new View(parse(compiled.spec), { renderer: "none", loader, ...(logger && { logger }) });
   try {
-    return await draw(view);
+    const drawn = await draw(view);
+    if (refusal) throw refusal;
+    return drawn;
   } finally {
     view.finalize();
   }
@@ -63,8 +82,8 @@ async function inView<T>(spec: TopLevelSpec, draw: (view: View) => Promise<T>): 
 const described = (svg: string, { description }: TopLevelSpec): string =>
   description === undefined ? svg : svg.replace(">", () => html`><desc>${description}</desc>`.text);
 
-export const toSvg = (spec: TopLevelSpec): Promise<string> =>
-  inView(spec, async (view) => described(undisguised(await view.toSVG()), spec));
+export const toSvg = (spec: TopLevelSpec, logger?: LoggerInterface): Promise<string> =>
+  inView(spec, async (view) => described(undisguised(await view.toSVG()), spec), logger);
 
 /**
  * Renders both forms from one view, because compiling and evaluating a figure takes far longer than laying it out
@@ -79,9 +98,9 @@ export const toSvgs = (spec: TopLevelSpec): Promise<Drawn> =>
   });
 
 /** Returns the drawing `svg` for a PNG. If our font lacks a character, it is drawn again with code points instead of equal boxes. */
-export const inOurFont = async (spec: TopLevelSpec, svg: string): Promise<string> => {
+export const inOurFont = async (spec: TopLevelSpec, svg: string, logger?: LoggerInterface): Promise<string> => {
   const texts = svg.replaceAll(/<desc>.*?<\/desc>|<[^>]*>|\s/g, "");
-  return printable(texts) === texts ? svg : toSvg(JSON.parse(printable(JSON.stringify(spec))) as TopLevelSpec);
+  return printable(texts) === texts ? svg : toSvg(JSON.parse(printable(JSON.stringify(spec))) as TopLevelSpec, logger);
 };
 
 /** Renders at twice the size, for sharp print. It uses only our fonts, so that every machine makes the same picture. */

@@ -1,14 +1,15 @@
-/** The entry point of `report --paper`: writes PDF figures, their captions, LaTeX tables and a sample document. */
-import { mkdir, rm } from "node:fs/promises";
+/** The entry point of `report --paper`: writes PDF figures, their specifications and captions, LaTeX tables and a sample document. */
+import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { type ColumnFigure, inColumn } from "../figures/column.ts";
 import { endingOf } from "../figures/figures.ts";
+import { removeUnlessEdited, specEnding, specText } from "../figures/spec-file.ts";
 import { gridOf } from "../tables/answer.ts";
 import { overallTables } from "../page/page.ts";
 import type { Section } from "../page/sections.ts";
 import { namedRuns, namedSeries } from "../series/named-runs.ts";
 import { suffix, withSpokenNames } from "../series/setting.ts";
-import { toleranceKey } from "../series/tolerance.ts";
+import { toleranceCaption, toleranceKey } from "../series/tolerance.ts";
 import { allRuns, type Source } from "../series/source.ts";
 import { spreadName } from "../series/spread.ts";
 import type { Table } from "../tables/table.ts";
@@ -40,12 +41,7 @@ export async function renderPaper(
   const files = new Map<string, string | Uint8Array>();
   const nameOf = namer();
 
-  const sentencesOf = ({ title, parts, notes, setting }: ColumnFigure, part: number): string[] => [
-    parts === 1 ? title : `${title}, part ${part + 1} of ${parts}`,
-    ...notes,
-    ...inBrief(setting),
-    ...incomplete,
-  ];
+  const sentencesOf = (figure: ColumnFigure, part: number): string[] => [...aboutFigure(figure, part), ...incomplete];
   const figures: string[] = [];
   const all = sections.flatMap((section) => section.figures);
   for (const [index, figure] of all.entries()) {
@@ -54,6 +50,7 @@ export async function renderPaper(
     for (const [part, one] of drawn.entries()) {
       const name = nameOf(part === 0 ? figure.name : `${figure.name}-part-${part + 1}`);
       files.set(`${name}.pdf`, await toPdf(one.svg));
+      files.set(`${name}${specEnding}`, specText(one.spec));
       files.set(`${name}-caption.tex`, captionOf(sentencesOf(one, part), `fig:${name}`, aboutSetting(one.setting)));
       figures.push(name);
     }
@@ -98,10 +95,17 @@ export async function renderPaper(
   return [...files.keys()].map((file) => join("paper", file));
 }
 
+const aboutFigure = ({ title, parts, notes, setting }: ColumnFigure, part: number): string[] => [
+  parts === 1 ? title : `${title}, part ${part + 1} of ${parts}`,
+  ...notes,
+  ...inBrief(setting),
+  ...toleranceCaption(namedSeries(setting).map(({ runs }) => runs)),
+];
+
 async function replaceFiles(folder: string, files: ReadonlyMap<string, string | Uint8Array>): Promise<void> {
   const paper = join(folder, "paper");
   await mkdir(paper, { recursive: true });
-  for (const file of await paperFilesIn(folder)) await rm(join(paper, file), { force: true });
+  for (const file of await paperFilesIn(folder)) removeUnlessEdited(join(paper, file));
   for (const [file, content] of files) replaceFile(join(paper, file), content);
 }
 

@@ -1,6 +1,7 @@
 /** The two-column document that shows how to include the figures and tables, and how they look in print. */
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
+import { specEnding } from "../figures/spec-file.ts";
 
 const head = String.raw`% Written by paxbench report --paper, which replaces this file and those that it includes.
 % Compile it with: pdflatex sample
@@ -45,9 +46,10 @@ export function sampleOf(figures: readonly string[], tables: readonly string[]):
 const flushed = (items: readonly string[], count: number): string[] =>
   items.map((item, i) => ((i + 1) % count === 0 || i === items.length - 1 ? `${item}\n\\clearpage\n` : item));
 
-/** Returns the files that the sample document of the report in `folder` includes, or none if it has no such document. */
+/** Returns the files that the sample document of the report in `folder` includes, and the specifications of its figures. */
 export async function paperFilesIn(folder: string): Promise<string[]> {
   const sample = await readFile(join(folder, "paper", "sample.tex"), "utf8").catch(() => "");
   if (!sample.startsWith(head.slice(0, head.indexOf(",")))) return [];
-  return Array.from(sample.matchAll(/\{([A-Za-z\d-]+\.(?:pdf|tex))\}/g), ([, file]) => file!);
+  const included = Array.from(sample.matchAll(/\{([A-Za-z\d-]+\.(?:pdf|tex))\}/g), ([, file]) => file!);
+  return included.flatMap((file) => (file.endsWith(".pdf") ? [file, file.replace(/\.pdf$/, specEnding)] : file));
 }

@@ -27,7 +27,7 @@ export function withLabels(labels: ReadonlyMap<string, string>, source: Source):
   return { ...source, result: { ...source.result, runs } };
 }
 
-/** Returns true if the user chose the run's title. Reports print such a title without remarks in brackets. */
+/** Returns true if the user chose the run's title, which then also replaces that of a plan. */
 export function isLabelled(run: RunResult): boolean {
   return "labelled" in run;
 }

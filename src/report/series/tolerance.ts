@@ -3,7 +3,6 @@ import { type NamedRuns, scopeOf } from "../../bench/result/caveats.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import { distinct } from "../../sdk/core/lists.ts";
 import type { Note } from "./notes.ts";
-import { isLabelled } from "./selection.ts";
 
 type Tolerant = Pick<RunResult, "protocol" | "replicas" | "toleratedFailures"> & Partial<Pick<RunResult, "options">>;
 
@@ -42,6 +41,12 @@ export function spokenTolerance(failures: string | null, runs: readonly Tolerant
   return `tolerates ${failures} failure${failures === "1" ? "" : "s"}`;
 }
 
+/** Returns true if a label or a plan's title already has the remark for these runs, in either of its forms. */
+export function statesTolerance(title: string, runs: readonly Tolerant[]): boolean {
+  const words = ` ${title.replaceAll(/[(),;]/g, " ")} `;
+  return [shortTolerance, spokenTolerance].some((remark) => words.includes(` ${remark(toleranceOf(runs), runs)} `));
+}
+
 /** Returns a remark such as "f=1" for each series, or null if its name needs none. */
 export function toleranceRemarks(
   series: readonly (readonly RunResult[])[],
@@ -52,18 +57,23 @@ export function toleranceRemarks(
   return series.map((runs) => (unusual.has(runs[0]!.title) ? remark(toleranceOf(runs), runs) : null));
 }
 
-/** Explains the remarks, gives the number for the series that have none, and adds those that a user's label omits. */
+/** Explains the remarks, and gives the number for the series that have none. */
 export function toleranceKey(series: readonly (readonly RunResult[])[]): string[] {
   const remarks = toleranceRemarks(series);
   if (remarks.every((remark) => remark === null)) return [];
   const usual = toleranceOf(series.filter((_, index) => remarks[index] === null).flat());
-  const omitted = series.flatMap(([run], index) => {
-    const remark = remarks[index] ?? null;
-    return remark !== null && isLabelled(run!) && !run!.title.includes(`(${remark})`)
-      ? [`; ${remark} for ${run!.title}`]
-      : [];
-  });
-  return [`f: failures tolerated${usual === null ? "" : `, ${usual} unless stated`}${distinct(omitted).join("")}`];
+  return [`f: failures tolerated${usual === null ? "" : `, ${usual} unless stated`}`];
+}
+
+/** Returns a sentence for a caption, which names the protocols that have a remark. */
+export function toleranceCaption(series: readonly (readonly RunResult[])[]): string[] {
+  const remarks = toleranceRemarks(series);
+  const remarked = Map.groupBy(series.filter((_, index) => remarks[index] !== null).flat(), ({ title }) => title);
+  const parts = Array.from(remarked, ([title, runs]) => `${shortTolerance(toleranceOf(runs))} for ${title}`);
+  const usual = toleranceOf(series.filter((_, index) => remarks[index] === null).flat());
+  return parts.length === 0
+    ? []
+    : [`Failures tolerated: ${parts.join(", ")}${usual === null ? "" : `, otherwise ${usual}`}`];
 }
 
 const areUnequal = (runs: readonly Tolerant[]): boolean => differInTolerance(runs.map((run) => [run]));
