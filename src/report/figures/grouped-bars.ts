@@ -32,6 +32,8 @@ export interface BarChart {
   readonly groups: readonly (string | number)[];
   readonly labels: readonly string[];
   readonly title: string | null;
+  /** If this is set, three or more panels that have all groups in one row name them only below the last one. */
+  readonly sharesLabels?: boolean;
   readonly y: ReturnType<typeof axisOver>;
   readonly tip: ReturnType<typeof hover>;
   /** The entries of the legend that explain the whiskers and the line across a group. */
@@ -75,7 +77,10 @@ export function groupedBars(bars: readonly Bar[], chart: BarChart, medium: Mediu
   const bar = Math.min(thickest, (band * (1 - padding)) / series.length);
   const words = labels.flatMap((label) => label.split(" "));
   const isTurned = words.some((word) => advance(word, smallestText) > band - 3);
-  const texts = labels.map((label) => wrap(label, isTurned ? 120 : band - 3));
+  // If one label needs a second line, all get one, so that they look alike.
+  const isBroken = labels.some((label) => advance(label, smallestText) > band - 3);
+  const roomOf = (label: string): number => Math.min(band - 3, advance(label, smallestText) - (isBroken ? 1 : 0));
+  const texts = labels.map((label) => wrap(label, isTurned ? 120 : roomOf(label)));
   const below = Math.max(...texts.map((lines) => (isTurned ? advance(lines[0]!, smallestText) : 14 * lines.length)));
 
   const entries = [...series.map(({ label, style }) => ({ label, symbol: style.shape })), ...extras];
@@ -91,6 +96,7 @@ export function groupedBars(bars: readonly Bar[], chart: BarChart, medium: Mediu
   const place = `indexof(${JSON.stringify(series.map(({ label }) => label))}, datum.series)`;
   const xOffset = { expr: `(${place} - ${(series.length - 1) / 2}) * ${bar}` };
   const isLogarithmic = chart.y.scale.type === "log";
+  const isShared = chart.sharesLabels && names.length > 2 && perRow === groups.length;
   const x = {
     field: "x",
     type: "ordinal",
@@ -99,7 +105,8 @@ export function groupedBars(bars: readonly Bar[], chart: BarChart, medium: Mediu
     axis: {
       title,
       ticks: false,
-      labelPadding: isLogarithmic ? 4 : 14,
+      labelPadding: isLogarithmic ? 4 : isShared ? 2 : 14,
+      ...(isShared && { domain: false }),
       labelExpr: lookUp(groups, texts),
       labelAngle: isTurned ? -90 : 0,
       labelOverlap: false,
@@ -109,8 +116,8 @@ export function groupedBars(bars: readonly Bar[], chart: BarChart, medium: Mediu
   const whiskered = [{ filter: "datum.high > datum.low" }];
   const size = Math.min(56, Math.max(24, bar ** 2 * 0.8));
   const grid = { field: "panel", names, columns, width, height };
-  const ownAxis = 14 + below + (title === null ? 0 : 20);
-  return panels(rows, { ...grid, series, y: chart.y, ownAxis }, medium, (y) => ({
+  const own = isShared ? {} : { ownAxis: 14 + below + (title === null ? 0 : 20) };
+  return panels(rows, { ...grid, series, y: chart.y, ...own }, medium, (y) => ({
     encoding: { x },
     layer: [
       // A bar's length is meaningless if the axis does not start at zero, so a logarithmic axis has only marks.

@@ -43,7 +43,8 @@ export function twoSettings(measure: Measure, whole: Setting, medium: Medium): T
   );
   const y = axisOver("median", axisTitle(measure, setting), range, measure.share ? "~%" : ",~r");
   const tip = hover("datum.x + ', ' + datum.series", spreadText("median", "low", "high", measure.unit, measure.share));
-  const chart = { series, groups, labels: groups, title: null, y, tip, extras: [] };
+  // In a paper, this makes room for four protocols in one figure.
+  const chart = { sharesLabels: medium.paper, series, groups, labels: groups, title: null, y, tip, extras: [] };
   const { body, parts } = groupedBars(bars, chart, medium);
   const most = Math.max(...bars.map(({ runs }) => runs));
   const subject = `${measure.title} by ${titleOf(grouping, whole.runs)} and ${titleOf(colouring, whole.runs)}`;

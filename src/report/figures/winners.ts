@@ -63,7 +63,8 @@ export function winners(measure: Measure, key: string, whole: Setting, medium: M
     data: { values: cells.filter(({ panel }) => panel === name) },
     encoding: {
       x: axisOf("x", xKey, xs, cellWidth - 3, setting),
-      y: axisOf("y", yKey, ys.toReversed(), height, setting),
+      // Numbers rise upwards, whereas words are read from the top.
+      y: axisOf("y", yKey, typeof ys[0] === "number" ? ys.toReversed() : ys, height, setting),
     },
     layer,
   }));

@@ -86,7 +86,8 @@ test.each([
   [900, "shared"],
   [200, "independent"],
 ])("beside 1,000 ops/s, a panel with %i has a %s axis from zero", simulation, async (rate, scale) => {
-  const runsAt = ({ valueBytes }) => [run(0, { throughputOpsPerSec: valueBytes === 16 ? 1000 : rate })];
+  const runsAt = ({ valueBytes }) =>
+    [0, 1].map((id) => run(id, { throughputOpsPerSec: valueBytes === 16 ? 1000 : rate }));
   const [{ spec }] = figuresOf(sweep({ clients: [1, 2], valueBytes: [16, 4096] }, runsAt, "throughput"));
   const svg = await toSvg(spec);
   expect([spec.resolve.scale.y, svg.match(/>0</g).length]).toEqual([scale, scale === "shared" ? 1 : 2]);

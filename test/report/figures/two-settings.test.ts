@@ -46,13 +46,12 @@ test.each([
         domain: colours,
         range: valueColours.slice(0, colours.length),
       });
-      expect(facet.sort.length).toBeGreaterThan(Math.min(1, protocols.length - 1));
+      expect(facet.sort).toHaveLength(protocols.length);
       const own = data.values.filter(({ panel }) => panel === run(0).title);
       expect(own).toHaveLength(6);
       const bar = own.find(({ x, series }) => ["5 replicas", "Load A"].every((one) => one === x || one === series));
       expect(bar.median).toBe(throughputAt(0, { mix: "a", replicas: 5 }));
     }
-    expect(figure.spec.facet.sort).toHaveLength(protocols.length);
   },
 );
 
@@ -74,4 +73,9 @@ test("the table of one protocol has its settings in the typed order", () => {
 
 test("no protocol has the colour of a value", () => {
   for (let index = 0; index < 12; index++) expect(valueColours).not.toContain(styleOf(index).colour);
+});
+
+test("the map of winners has words in the typed order from the top", () => {
+  const { spec } = figureOf(swept(["mix", "replicas"], [0, 1]), "winners-throughput-by-replicas");
+  expect(spec.vconcat[0].encoding.y.scale.domain).toEqual(values.mix);
 });
