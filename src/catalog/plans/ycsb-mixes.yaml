@@ -6,7 +6,8 @@ run:
   protocol: main
   workload: ycsb
   total-clients: 10
-  duration: 2s
+  # Warm-ups take most of the time, and the plan must fit into half an hour on two cores.
+  duration: 1s
   # Single live runs cannot be ranked.
   repeat: 3
 vary:
