@@ -132,6 +132,12 @@ describe.each([60, 80, 120])("in %i columns", (width) => {
     for (const command of commands) expectWrapped((columns) => commandHelp(command, columns));
   });
 
+  it("a plan shows its settings, its runs and their length", async () => {
+    const { stdout } = await paxbench("list", "ycsb-clients");
+    expect(stdout).toContain("\n  --vary total-clients=1,2,5,10,20,30\n");
+    expect(stdout).toMatch(/^144 live runs, in about \d+ minutes/m);
+  });
+
   it("all lists fit, with every word whole", async () => {
     const all = JSON.parse((await paxbench("list", "--json")).stdout) as Listing;
     for (const isOverview of [true, false]) expectWrapped((columns) => listText(all, isOverview, columns));

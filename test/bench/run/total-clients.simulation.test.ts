@@ -2,6 +2,7 @@
 // @module-tag simulation
 import { expect, test } from "vitest";
 import { planOf } from "../../../src/bench/plan/plan.ts";
+import { caveatTextsOf } from "../../../src/bench/result/caveats.ts";
 import { pointName } from "../../../src/bench/result/conditions.ts";
 import { clientSitesIn } from "../../../src/bench/result/metric.ts";
 import { flagsOf } from "../../support/flags.ts";
@@ -28,6 +29,11 @@ test.each([
   expect([run.totalClients, run.warnings, run.violations]).toEqual([total, [], []]);
   expect(run.replay.match(/--\S*clients \d+/g)).toEqual([`--total-clients ${total}`]);
   expect(pointName(run, [])).toContain(`${total} clients in total`);
+});
+
+test.each([{}, { topology: "lan-10gbps@S0" }])("sizes in a LAN have the same clients with %o", async (flags) => {
+  const runs = [await simulated(2, { ...flags, replicas: "1" }), await simulated(2, { ...flags, replicas: "3" })];
+  expect(caveatTextsOf([{ name: "a", runs }]).join()).not.toMatch(/clients/);
 });
 
 test("an open loop offers its whole rate, at the sites that have clients", async () => {
