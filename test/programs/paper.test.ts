@@ -29,11 +29,7 @@ const compiled = (folder) => {
 
 sampled(test, [
   ["odd names, faults and caveats", oddRun, "far too long"],
-  [
-    "two axes with repeats",
-    sweepOf(8, { clients: [1, 16], conflict: [0, 0.02, 1], seed: [1, 2] }),
-    "conflict rate 2 %",
-  ],
+  ["two axes with repeats", sweepOf(8, { clients: [1, 16], conflict: [0, 0.02, 1], seed: [1, 2] }), "2 % conflicts"],
   ["words", sweepOf(2, { mix: ["a_b", "50%"] }), "a_b"],
 ])("the sample document of %s compiles", { timeout: 300_000 }, async (_, source, text) => {
   const folder = folderWith({});
