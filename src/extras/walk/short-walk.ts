@@ -9,7 +9,7 @@ import { requestOf } from "./rounds.ts";
 import type { Step } from "./step.ts";
 import type { Flight, Walk } from "./walk.ts";
 
-/** These are values of `Flight.heldIn`. A message is fresh until it is held back, and some are held back for ever. */
+/** See `Flight.heldIn`. */
 export const [fresh, never] = [0, Infinity];
 
 export abstract class ShortWalk {

@@ -13,7 +13,7 @@ import { Timeouts } from "./timeouts.ts";
 import { quorumOf } from "./tolerance.ts";
 import type { Flight, Walk } from "./walk.ts";
 
-/** This is the value of `Flight.heldIn` for the messages of all earlier turns. */
+/** See `Flight.heldIn`. */
 const late = 1;
 
 /** A turn needs a limit, because some protocols always have a message in flight. */

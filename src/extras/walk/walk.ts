@@ -74,7 +74,13 @@ export interface Flight {
   readonly frame: Slice;
   /** `Draw` holds the message back until that step. */
   waitsUntil: number;
-  /** A short walk notes here whether it has held the message back (see short-walk.ts). A walk of reigns notes the number of the reign. */
+  /**
+   * Only short walks use this, to choose what they deliver. No step depends on it, so a replay does not need it.
+   * - 0 (`fresh`): the message belongs to the present exchange. Each begins so, and a held one may become fresh again.
+   * - A number from 1 on: it is held back, or kept after its arrival, and may arrive later. A walk of reigns notes the number of
+   *   the reign that it belongs to. Other walks do not tell held messages apart, and note 1 (`late`).
+   * - Infinity (`never`): no walk chooses it again. It can still arrive before a later message that may not overtake it.
+   */
   heldIn: number;
   hasArrived: boolean;
 }

@@ -6,7 +6,7 @@ import type { Step } from "../step.ts";
 import { keepLatestOfEachType, maxHeartbeats, maxTicks } from "../timeouts.ts";
 import type { Faults } from "./faults.ts";
 import { effortOfCampaign, type Habits, type Manner } from "./habits.ts";
-import type { History } from "./history.ts";
+import type { Succession } from "./succession.ts";
 import type { Messages } from "./messages.ts";
 
 /** After this pause, most timeouts have run out. Time passes for all replicas, so no clock is wrong. */
@@ -18,14 +18,14 @@ const effortOfTicks = 20;
 
 export class Campaigns {
   readonly #short: ShortWalk;
-  readonly #history: History;
+  readonly #succession: Succession;
   readonly #habits: Habits;
   readonly #faults: Faults;
   readonly #messages: Messages;
 
-  constructor(short: ShortWalk, history: History, habits: Habits, faults: Faults, messages: Messages) {
+  constructor(short: ShortWalk, succession: Succession, habits: Habits, faults: Faults, messages: Messages) {
     this.#short = short;
-    this.#history = history;
+    this.#succession = succession;
     this.#habits = habits;
     this.#faults = faults;
     this.#messages = messages;
@@ -36,10 +36,15 @@ export class Campaigns {
    * several may win before the `wanted` one does.
    */
   *run(given: readonly ReplicaId[], wanted?: ReplicaId): Generator<Step, ReplicaId> {
-    const [short, history, habits] = [this.#short, this.#history, this.#habits];
-    const [{ walk }, { reign, leaders }] = [short, history];
-    const [elections, effort] = [walk.elected.length, history.effort + walk.sent];
-    let [voters, hasAdvanced] = [given, false];
+    const short = this.#short;
+    const succession = this.#succession;
+    const habits = this.#habits;
+    const { walk } = short;
+    const { reign } = succession;
+    const elections = walk.elected.length;
+    const effort = succession.effort + walk.sent;
+    let voters = given;
+    let hasAdvanced = false;
     const hasWon = (): boolean => {
       habits.hasElections ||= walk.elected.length > 0;
       // If the protocol reports no elections, a second round of messages stands for one.
@@ -56,17 +61,18 @@ export class Campaigns {
     let attempts = 0;
     for (; attempts < 2 * attemptsPerCandidate && !hasWon() && !reign.isCutOff; attempts++) {
       // The voters may refuse a candidate that knows too little.
-      if (attempts === attemptsPerCandidate) voters = history.leastKnowingFirst(voters).toReversed();
-      leaders[leaders.length - 1] = voters[0]!;
+      if (attempts === attemptsPerCandidate) voters = succession.knowledge.leastFirst(voters).toReversed();
+      succession.passTo(voters[0]!);
       yield* this.#provoke(voters, manner, attempts === 0);
       yield* exchange();
     }
     const leader = walk.elected.length > elections ? walk.elected.at(-1)! : voters[0]!;
     if (attempts > 0 && !reign.isCutOff && wanted === undefined) {
       if (hasWon() && leader === given[0]) manner.wins++;
-      manner.effort += effortOfCampaign + history.effort + walk.sent - effort;
+      manner.effort += effortOfCampaign + succession.effort + walk.sent - effort;
     }
-    return (leaders[leaders.length - 1] = leader);
+    succession.passTo(leader);
+    return leader;
   }
 
   /** Lets time pass until the replica's next timer is due, and fires it. */
@@ -77,7 +83,7 @@ export class Campaigns {
   }
 
   *#breakLinks(voters: readonly ReplicaId[]): Generator<Step> {
-    for (const leader of distinct(this.#history.leaders.slice(0, -1)))
+    for (const leader of distinct(this.#succession.leaders.slice(0, -1)))
       for (const voter of voters.filter((each) => each !== leader))
         for (const up of [false, true])
           yield* this.#faults.input({ type: "link", between: [leader, voter], up }, voter);
@@ -100,8 +106,8 @@ export class Campaigns {
     do yield* this.tick(replica);
     while (--left > 0 && walk.nodes[replica]!.wait === 0 && walk.written === written);
     if (ticks === "none" || walk.written > written || (ticks === "silent" && walk.sent > sent)) return;
-    const heartbeats = ticks === "silent" ? 0 : 2 * this.#history.members.length;
-    this.#history.effort += effortOfTicks;
+    const heartbeats = ticks === "silent" ? 0 : 2 * this.#succession.members.length;
+    this.#succession.effort += effortOfTicks;
     const messages = maxHeartbeats * heartbeats;
     yield* this.#faults.input({ type: "ticks", replica, count: maxTicks, heartbeats, messages }, replica);
     keepLatestOfEachType(this.#short.sentSince(sent));

@@ -4,7 +4,7 @@ import { typeOf } from "../rounds.ts";
 import type { ShortWalk } from "../short-walk.ts";
 import type { Step } from "../step.ts";
 import type { Habits } from "./habits.ts";
-import { doubt, type History } from "./history.ts";
+import type { Succession } from "./succession.ts";
 
 const chance = {
   /** This share of the walks without disks has restarts. The others keep the state and the old replies that a restart would lose. */
@@ -26,29 +26,30 @@ export class Faults {
   readonly hasDisks: boolean;
   readonly hasRestarts: boolean;
   readonly #short: ShortWalk;
-  readonly #history: History;
+  readonly #succession: Succession;
   readonly #habits: Habits;
 
-  constructor(short: ShortWalk, history: History, habits: Habits) {
+  constructor(short: ShortWalk, succession: Succession, habits: Habits) {
     this.hasDisks = short.walk.settings.syncsAtOnce !== true;
     this.hasRestarts = this.hasDisks || short.is(chance.hasRestarts);
     this.#short = short;
-    this.#history = history;
+    this.#succession = succession;
     this.#habits = habits;
   }
 
   /** Gives a replica an input, which may be a message of that `type`. If it stores something, the reign may end there. */
   *input(step: Step, replica: ReplicaId, type?: number): Generator<Step> {
-    const [short, history] = [this.#short, this.#history];
+    const [short, succession] = [this.#short, this.#succession];
     const { written, sent } = short.walk;
-    const { reign } = history;
-    history.effort++;
+    const { reign } = succession;
+    succession.effort++;
     yield step;
     const records = short.walk.written - written;
     if (records > 0) {
       reign.writers.add(replica);
-      if (reign.proposing > 0) history.knowledge[replica] = reign.proposing;
-      const role = replica === history.leaders.at(-1) ? "leader" : history.leaders.includes(replica) ? "deposed" : "";
+      if (reign.proposing > 0) succession.knowledge.storedProposal(replica, reign.proposing);
+      const role =
+        replica === succession.leaders.at(-1) ? "leader" : succession.leaders.includes(replica) ? "deposed" : "";
       // Steps are of one kind if they have the same input and output, store as much, and are made in the same role.
       const kind = [type, short.sentSince(sent).map(typeOf).at(-1), Math.min(records, 3), role].join();
       const tears = this.hasDisks && records > 1 && short.is(this.#habits.risk(`tear ${type}`, chance.tearAtKind));
@@ -71,12 +72,10 @@ export class Faults {
 
   /** The journal keeps that many of its unsynced `records`. The next quorum prefers the replica, because it may have forgotten something. */
   *restart(replica: ReplicaId, records = 0): Generator<Step> {
-    const { knowledge, restarted } = this.#history;
     const losesRecords = this.#short.walk.nodes[replica]!.unsynced > records;
     yield { type: "crash", replica, records };
     yield { type: "restart", replica, compacts: this.#short.is(chance.compacted) };
     yield* this.sync(replica);
-    knowledge[replica] = losesRecords ? -1 : knowledge[replica]! - doubt;
-    if (!losesRecords) restarted.push(replica);
+    this.#succession.restarted(replica, losesRecords);
   }
 }

@@ -8,7 +8,7 @@ import { fresh, never, type ShortWalk } from "../short-walk.ts";
 import type { Step } from "../step.ts";
 import type { Flight } from "../walk.ts";
 import type { Faults } from "./faults.ts";
-import { doubt, type History } from "./history.ts";
+import type { Succession } from "./succession.ts";
 
 /** An exchange needs a limit, because some protocols always have a message in flight. */
 const maxStepsPerReplica = 20;
@@ -17,14 +17,14 @@ export class Messages {
   /** If the protocol's model allows it, a message that has arrived stays in flight, so that there are always old ones to bring back. */
   readonly #keeps: boolean;
   readonly #short: ShortWalk;
-  readonly #history: History;
+  readonly #succession: Succession;
   readonly #faults: Faults;
   /** For each type of message, this has the types that have been seen to answer it. */
   readonly #answers: number[][] = [];
 
-  constructor(short: ShortWalk, history: History, faults: Faults) {
+  constructor(short: ShortWalk, succession: Succession, faults: Faults) {
     this.#short = short;
-    this.#history = history;
+    this.#succession = succession;
     this.#faults = faults;
     this.#keeps = !short.walk.excludes.some((fault) => fault === "duplicate" || fault === "reorder");
   }
@@ -34,7 +34,7 @@ export class Messages {
    * `onNewRound` is called when a reply has made that replica write to all its peers.
    */
   *exchange(group: readonly ReplicaId[], isOver: () => boolean, onNewRound?: () => void): Generator<Step> {
-    const [short, { reign, members, number }] = [this.#short, this.#history];
+    const [short, { reign, members, number }] = [this.#short, this.#succession];
     for (let left = isOver() ? 0 : maxStepsPerReplica * group.length; left > 0 && !reign.isCutOff; left--) {
       const flight = this.#next(group);
       if (flight === undefined) return;
@@ -56,7 +56,7 @@ export class Messages {
   }
 
   /** Holds all fresh messages as part of the reign with that number, except that many of the newest. */
-  hold(number = this.#history.number, except = 0): void {
+  hold(number = this.#succession.number, except = 0): void {
     const { flights } = this.#short.walk;
     for (let at = flights.length - except - 1; at >= 0; at--)
       if (flights[at]!.heldIn === fresh) flights[at]!.heldIn = number;
@@ -64,7 +64,7 @@ export class Messages {
 
   /** The replies from a leader's earlier rounds arrive just when it waits for new ones of their type. */
   *oldReplies(leader: ReplicaId): Generator<Step> {
-    const [{ flights }, { leaders }] = [this.#short.walk, this.#history];
+    const [{ flights }, { leaders }] = [this.#short.walk, this.#succession];
     const asked = flights.filter(({ from, heldIn }) => from === leader && heldIn === fresh);
     const awaited = new Set(asked.flatMap((flight) => this.#answers[typeOf(flight)] ?? []));
     for (const flight of flights.filter(({ to, heldIn }) => to === leader && leaders[heldIn - 1] === leader))
@@ -73,7 +73,7 @@ export class Messages {
 
   /** A leader's old messages reach the replicas that have moved on. One that stores something because of them may have lost what it knew. */
   *oldRequests(): Generator<Step> {
-    const [short, { leaders, knowledge, reign, number: latest }] = [this.#short, this.#history];
+    const [short, { leaders, knowledge, reign, number: latest }] = [this.#short, this.#succession];
     const { walk, random } = short;
     // Most often they are those of the leader that has just been replaced.
     const number = short.of([latest, latest - 1, latest - 1, latest - 1, 1 + random.below(latest)]);
@@ -85,14 +85,14 @@ export class Messages {
     for (const flight of old) {
       const { written } = walk;
       yield* this.#deliver(flight);
-      if (walk.written > written) knowledge[flight.to] = Math.min(knowledge[flight.to]!, number - doubt);
+      if (walk.written > written) knowledge.storedOldMessage(flight.to, number);
       this.hold(walk.written > written ? number : never);
     }
   }
 
   /** One peer is served after the other, so that the fewest know of a decision when it is made. */
   #next(group: readonly ReplicaId[]): Flight | undefined {
-    const firstReceiver = this.#history.reign.isDeaf ? 1 : 0;
+    const firstReceiver = this.#succession.reign.isDeaf ? 1 : 0;
     let next: Flight | undefined;
     for (const flight of this.#short.walk.flights) {
       if (flight.heldIn !== fresh || !group.includes(flight.from)) continue;
@@ -110,7 +110,7 @@ export class Messages {
     const step = { type: "message", from, to, place, again: this.#keeps } as const;
     const earlier = this.#short.insteadOf(step);
     if (earlier !== undefined) return yield* this.#faults.input(earlier, to);
-    if (flight.heldIn === fresh) flight.heldIn = this.#history.number;
+    if (flight.heldIn === fresh) flight.heldIn = this.#succession.number;
     yield* this.#faults.input(step, to, typeOf(flight));
   }
 }

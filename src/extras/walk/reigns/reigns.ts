@@ -11,8 +11,8 @@ import type { Walk } from "../walk.ts";
 import { Campaigns } from "./campaigns.ts";
 import { Faults } from "./faults.ts";
 import type { Habits } from "./habits.ts";
-import { History, leaderBonus, Reign } from "./history.ts";
 import { Messages } from "./messages.ts";
+import { Reign, Succession } from "./succession.ts";
 
 const chance = {
   /** In a walk with restarts, the followers of a reign restart after it, which shows what they have failed to store. */
@@ -46,7 +46,7 @@ const maxEffort = 500;
 const maxSteps = 1000;
 
 export class Reigns extends ShortWalk {
-  readonly #history = new History(this.walk);
+  readonly #succession = new Succession(this.walk);
   readonly #habits: Habits;
   readonly #faults: Faults;
   readonly #messages: Messages;
@@ -56,9 +56,9 @@ export class Reigns extends ShortWalk {
     super(walk, random);
     habits.walks++;
     this.#habits = habits;
-    this.#faults = new Faults(this, this.#history, habits);
-    this.#messages = new Messages(this, this.#history, this.#faults);
-    this.#campaigns = new Campaigns(this, this.#history, habits, this.#faults, this.#messages);
+    this.#faults = new Faults(this, this.#succession, habits);
+    this.#messages = new Messages(this, this.#succession, this.#faults);
+    this.#campaigns = new Campaigns(this, this.#succession, habits, this.#faults, this.#messages);
   }
 
   *steps(): Generator<Step> {
@@ -66,16 +66,16 @@ export class Reigns extends ShortWalk {
   }
 
   *#reigns(): Generator<Step> {
-    const history = this.#history;
-    for (const replica of history.members) yield* this.#faults.sync(replica);
+    const succession = this.#succession;
+    for (const replica of succession.members) yield* this.#faults.sync(replica);
     for (let left = reigns; ; left--) {
-      const [{ reign }, progress] = [history, this.#progress];
+      const [{ reign }, progress] = [succession, this.#progress];
       yield* this.#rule();
-      if (left === 1 || (history.effort > maxEffort && reign.mustDecide)) return;
+      if (left === 1 || (succession.effort > maxEffort && reign.mustDecide)) return;
       yield* this.#end(this.#faults.hasRestarts && this.is(chance.restarts));
-      const isLast = left === 2 || history.effort > maxEffort;
+      const isLast = left === 2 || succession.effort > maxEffort;
       const hasDecided = reign.mustDecide || this.#progress > progress;
-      history.reign = new Reign(isLast || reign.isThin || (hasDecided && this.is(chance.challenge)));
+      succession.reign = new Reign(isLast || reign.isThin || (hasDecided && this.is(chance.challenge)));
     }
   }
 
@@ -90,15 +90,14 @@ export class Reigns extends ShortWalk {
 
   /** A deposed leader may go on as if nothing had happened, or return with a new campaign. Otherwise a new one campaigns. */
   *#rule(): Generator<Step> {
-    const history = this.#history;
-    const { reign, leaders, members, quorum } = history;
+    const succession = this.#succession;
+    const { reign, leaders, members, quorum } = succession;
     const last = leaders.at(-1);
     const anyOrder = shuffled(members, this.random);
     const isSorted = reign.mustDecide || this.is(chance.leastKnowing);
-    const order = isSorted ? history.leastKnowingFirst(anyOrder) : anyOrder;
-    const [former, restarted] = [leaders, history.restarted.splice(0)].map((some) =>
-      some.filter((replica) => replica !== last),
-    ) as [ReplicaId[], ReplicaId[]];
+    const order = isSorted ? succession.knowledge.leastFirst(anyOrder) : anyOrder;
+    const former = leaders.filter((replica) => replica !== last);
+    const restarted = succession.takeRestarted().filter((replica) => replica !== last);
     const latest = former.at(-1);
     if (latest !== undefined) {
       const deposed = this.of([latest, this.of(former)]);
@@ -112,9 +111,9 @@ export class Reigns extends ShortWalk {
   }
 
   *#goOn(leader: ReplicaId, restarted: readonly ReplicaId[], order: readonly ReplicaId[]): Generator<Step> {
-    const { reign, leaders, quorum } = this.#history;
+    const { reign, leaders, quorum } = this.#succession;
     reign.proposing = leaders.lastIndexOf(leader) + 1;
-    leaders.push(leader);
+    this.#succession.begin(leader);
     for (const flight of this.walk.flights) if (flight.heldIn === reign.proposing) flight.heldIn = fresh;
     // A restart has lost the messages to a replica, so the leader must send new ones to show what it has forgotten.
     // Without elections, its timer would start a new ballot instead.
@@ -125,13 +124,13 @@ export class Reigns extends ShortWalk {
   }
 
   *#elect(candidate: ReplicaId, order: readonly ReplicaId[], wanted?: ReplicaId): Generator<Step> {
-    const { reign, leaders, quorum } = this.#history;
+    const { reign, leaders, quorum } = this.#succession;
     const [last, voters] = [leaders.at(-1), distinct([candidate, ...order]).slice(0, quorum)];
-    leaders.push(candidate);
+    this.#succession.begin(candidate);
     reign.isDeaf = !reign.mustDecide && !this.#habits.hasElections && this.is(chance.deaf);
     const leader = yield* this.#campaigns.run(voters, wanted);
     if (reign.isCutOff) return;
-    reign.proposing = leaders.length;
+    reign.proposing = this.#succession.number;
     // The proposals often go first to a replica that has missed the election, or to the deposed leader.
     const absent = order.filter((replica) => !voters.includes(replica));
     const [one, deposed] = [absent.slice(0, 1), [last ?? leader]];
@@ -144,15 +143,14 @@ export class Reigns extends ShortWalk {
 
   /** The first replica of the group is the leader. The exchange ends with its first decision, or when clients have their replies. */
   *#propose(group: readonly ReplicaId[]): Generator<Step> {
-    const { reign, knowledge, quorum } = this.#history;
+    const { reign, knowledge, quorum } = this.#succession;
     const [leader, progress, replies] = [group[0]!, this.#progress, this.#replies];
     const requests = this.of(reign.mustDecide ? requestsOfChallenge : requestsOfContest);
     // Usually the leader alone learns of its decision. Some walks go on, so that the checks of replies have something to examine.
     const awaited = this.of([0, 0, 0, 0, requests, requests, Infinity]);
     const isOver = (): boolean => {
       if (this.#progress === progress) return false;
-      reign.isThin ||=
-        knowledge.filter((known, replica) => known >= reign.proposing || replica === leader).length < quorum;
+      reign.isThin ||= knowledge.holders(reign.proposing, leader) < quorum;
       return reign.isThin || this.#replies >= replies + awaited;
     };
     if (this.#faults.hasDisks && this.is(chance.slowDisk)) reign.slow = this.of([leader, this.of(group)]);
@@ -166,12 +164,12 @@ export class Reigns extends ShortWalk {
       yield* this.#campaigns.tick(leader);
       yield* this.#messages.exchange(group, isOver);
     }
-    knowledge[leader] = reign.proposing + leaderBonus;
+    knowledge.proposed(leader, reign.proposing);
     yield* this.serveAgents(group);
   }
 
   *#end(restarts: boolean): Generator<Step> {
-    const { reign, leaders } = this.#history;
+    const { reign, leaders } = this.#succession;
     const { slow } = reign;
     this.#messages.hold();
     reign.proposing = 0;
