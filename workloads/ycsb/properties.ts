@@ -75,7 +75,7 @@ export const properties: Properties<Settings> = {
   unused: {
     operationcount: "a run lasts for --duration",
     maxexecutiontime: "a run lasts for --duration",
-    threadcount: "--clients sets the number of clients per site",
+    threadcount: "--total-clients sets the number of clients",
     target: "--rate sets the operations per second",
     insertstart: "all records are loaded",
     insertcount: "all records are loaded",

@@ -14,6 +14,7 @@ export function leaderOf(
   sites: readonly string[],
   topology: Topology | null,
   ask: Spread["ask"],
+  totalClients?: number,
 ): ReplicaId {
   const replica = replicaNamed(text, sites);
   if (replica !== undefined) return replica;
@@ -23,27 +24,31 @@ export function leaderOf(
       `--leader ${text}: allowed: a site (${sites.join(", ")}) or a replica in 0..${sites.length - 1}, or best or worst`,
     ).about("leader");
   if (topology === null) return 0;
-  const totals = totalsOf(topology, sites.length, ask);
-  return totals.indexOf(place === "best" ? Math.min(...totals) : Math.max(...totals));
+  const means = meansOf({ topology, replicas: sites.length, ask }, totalClients);
+  return means.indexOf(place === "best" ? Math.min(...means) : Math.max(...means));
 }
 
 /** A leader elsewhere is pointed out if it would save this share of the latency. */
 const worthMoving = 0.1;
 
 /** Returns the best leader and the mean latencies with both, if it is clearly better than the one of `spread`. */
-export function betterLeader({ topology, replicas, leader, ask }: Spread) {
-  const means = totalsOf(topology, replicas, ask).map((total) => total / clientSites(topology, replicas).length);
-  const [best, given] = [Math.min(...means), means[leader]!];
+export function betterLeader(spread: Spread, totalClients?: number) {
+  const means = meansOf(spread, totalClients);
+  const [best, given] = [Math.min(...means), means[spread.leader]!];
   return best < (1 - worthMoving) * given ? { replica: means.indexOf(best), best, given } : null;
 }
 
-const totalsOf = (topology: Topology, replicas: number, ask: Spread["ask"]): Micros[] =>
-  Array.from({ length: replicas }, (_, leader) => totalLatency({ topology, replicas, leader, ask }));
+/** Returns the mean latency with each leader. With few clients in total, only the first sites have any. */
+function meansOf({ topology, replicas, ask }: Omit<Spread, "leader">, totalClients?: number): Micros[] {
+  const sites = clientSites(topology, replicas).slice(0, totalClients);
+  const meanWith = (leader: ReplicaId) => totalLatency({ topology, replicas, leader, ask }, sites) / sites.length;
+  return Array.from({ length: replicas }, (_, leader) => meanWith(leader));
+}
 
-/** Adds up, over the sites with clients, the round trip to the leader and the leader's round trip to a majority. */
-function totalLatency(spread: Spread): Micros {
+/** Adds up, over `sites`, the round trip to the leader and the leader's round trip to a majority. */
+function totalLatency(spread: Spread, sites: readonly number[]): Micros {
   const { topology, replicas, leader } = spread;
-  return clientSites(topology, replicas).reduce((sum, site) => {
+  return sites.reduce((sum, site) => {
     const distances = distancesFrom(spread, site);
     const toLeader = clientTrip(spread, site) + roundTrip(topology, distances.self, leader);
     return sum + toLeader + distances.quorumTrip(leader, majorityOf(replicas));

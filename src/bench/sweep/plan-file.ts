@@ -1,6 +1,6 @@
 /** Reads the plan files that describe sweeps (`--plan`). */
 import { z } from "zod";
-import { type RunFlags } from "../plan/flags.ts";
+import type { RunFlags } from "../plan/flags.ts";
 import { builtIn, fileOf } from "../plan/catalog.ts";
 import { harnessName } from "../plan/precedence.ts";
 import { allowedOf, decidingMetrics } from "../result/metric.ts";

@@ -51,3 +51,10 @@ test("a site without clients does not count as spared by a fault", async () => {
   expect(run.sites.map(({ healthy }) => healthy)).toEqual([true, false, false]);
   expect(run.longestWaitMs).toBeGreaterThan(500);
 });
+
+test("the best leader is the best for the sites that have clients", async () => {
+  const flags = { protocol: ["raft"], topology: "epaxos5-aws-2020", sites: "JP,CA,VA,OR,EU", duration: "2s" };
+  const [first, best] = [await simulated(1, flags), await simulated(1, { ...flags, leader: "best" })];
+  expect(best.latencyMs.response.mean).toBeLessThanOrEqual(first.latencyMs.response.mean);
+  expect(first.betterLeader).toBeUndefined();
+});
