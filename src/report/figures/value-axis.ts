@@ -1,5 +1,5 @@
 /** Chooses the scales and ticks of the figures' numeric axes. */
-import type { RunResult } from "../../bench/result/result.ts";
+import { clientKeys, type RunResult } from "../../bench/result/result.ts";
 import { isInPercent, isSync, titleOf, unitIn } from "../series/sweep-points.ts";
 import { timeNamed } from "../series/times.ts";
 
@@ -118,6 +118,8 @@ export function scaleOf(key: string, xs: readonly number[]): "linear" | "logarit
 
 /** Returns the ratio above which an axis of values over this key is logarithmic. Over a time, it follows the key's axis. */
 export function logarithmicOver(key: string, xs: readonly number[], runs: readonly RunResult[]): number {
+  // Over a linear axis of clients, a logarithm would make a steady rise look like saturation.
+  if (clientKeys.includes(key) && scaleOf(key, xs) === "linear") return Infinity;
   if (!isTime(key, runs)) return logarithmicFrom;
   // Latency is proportional to most times, which only shows if both axes have the same kind of scale.
   return scaleOf(key, xs) === "logarithmic" ? 0 : Infinity;
