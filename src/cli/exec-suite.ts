@@ -2,7 +2,9 @@
 import { join } from "node:path";
 import { second } from "../sdk/core/ids.ts";
 import { drawnRun, faultless, fixedCases, type FaultyRun } from "../hosts/exec/faults.ts";
-import type { ConformanceCase } from "../extras/testing/suite.ts";
+import { errorFor } from "../extras/testing/case.ts";
+import type { Suite } from "../extras/testing/cases.ts";
+import { wholeOf } from "../extras/testing/order.ts";
 import { quoted } from "../sdk/text/shell.ts";
 import { keepEvidence, NodeRuns } from "./exec-runs.ts";
 
@@ -20,7 +22,7 @@ export const nodeSuite = async (
   seeds: number,
   { onRemark, onNote, onSkip }: CaseListener,
   folder = join("results", "test"),
-): Promise<ConformanceCase[]> => {
+): Promise<Suite> => {
   const runs = await NodeRuns.of({ protocol, workload: "lin-kv", clients: "2", set }, new AbortController().signal);
   const typed = [`-p ${quoted(protocol)}`, ...set.map((setting) => `--set ${quoted(setting)}`)].join(" ");
   /** A node that misbehaves in one case would do so in most, and each would wait for its time limit. */
@@ -44,7 +46,10 @@ export const nodeSuite = async (
     if (ended === null && run.steps.length === 0) misbehaviour = "a node has misbehaved without any fault";
     const path = join(folder, `${runs.name}-${name.replaceAll(" ", "-")}`);
     const evidence = [...runs.whyRestarted(run), ...(await keepEvidence(verdict, path, replay)).lines];
-    throw new Error([`${name}: ${finding.kind}: ${finding.detail}`, ...evidence, `replay: ${replay}`].join("\n"));
+    throw errorFor(
+      [finding],
+      [`${name}: ${finding.kind}: ${finding.detail}`, ...evidence, `replay: ${replay}`].join("\n"),
+    );
   };
   const restarts = async (name: string): Promise<boolean> => {
     if (runs.restarts === undefined) await check(name, faultless(3));
@@ -73,5 +78,5 @@ export const nodeSuite = async (
     for (let seed = 1; seed <= seeds; seed++)
       await check(name, drawnRun(seed, limits), `paxbench fuzz ${typed} --seed ${seed} --seeds 1`);
   };
-  return [...fixed, { name, run: drawn }];
+  return { turns: [...fixed, { name, run: drawn }].map(wholeOf), sendsSnapshots: false };
 };

@@ -3,7 +3,7 @@ import { writeSync } from "node:fs";
 import { userInfo } from "node:os";
 import { withoutPasswords } from "../hosts/external/passwords.ts";
 import { UsageError } from "../sdk/core/errors.ts";
-import { namesHarness } from "../sdk/core/thrown.ts";
+import { namesHarness, uncaughtInPlugin } from "../sdk/core/thrown.ts";
 import { onNotice } from "../sdk/text/notices.ts";
 import { help, versions } from "./help.ts";
 import { guardOutput, isOutputError } from "./output.ts";
@@ -58,8 +58,7 @@ function onUncaught(error: unknown): void {
   if (isOutputError(error)) return;
   const stack = withoutPasswords((error instanceof Error ? error.stack : undefined) ?? String(error));
   const ours = namesHarness(stack);
-  const [what, frame] = stack.split(/\n\s+at /);
-  const line = `paxbench: a plug-in threw an uncaught exception, for example in a timer: ${oneLine(what!)} (${frame ?? "no stack"})`;
+  const line = `paxbench: ${oneLine(uncaughtInPlugin(stack))}`;
   try {
     writeSync(process.stderr.fd, `${ours ? stack : wrapped(line)}\n`);
   } finally {

@@ -1,19 +1,26 @@
 /**
- * Measures how soon the short walks find known mistakes:
+ * Measures how soon `paxbench test` refutes known mistakes, and prints the table of README.md:
  *
  *     npm run bench -- search [--only ID,…] [--starts 5] [--seeds 100]
  *
- * From each of several first seeds, it makes the walks of `--seeds` seeds, as `paxbench test` does from seed 1. It prints the
- * walks and the CPU time until the first failure, or a dash if all passed. To measure another version, copy this file and
+ * For each mistake it starts the command, and takes the real time and the CPU time of all threads until a failure is printed. That
+ * includes the start and the shrinking. The command begins with seed 1, which may be lucky. So the short walks of `--seeds` seeds
+ * are also made from each of several first seeds, unless `--starts` is 0. To measure another version, copy this file and
  * test/mutants into its checkout.
  */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { readFileSync } from "node:fs";
+import { createInterface } from "node:readline";
+import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { UsageError } from "../../src/sdk/core/errors.ts";
 import { mutants } from "../mutants/catalog.ts";
 import type { Effort } from "../mutants/hunter.ts";
-import { callMutated } from "../mutants/mutant.ts";
+import { callMutated, environmentOf, type Mutant } from "../mutants/mutant.ts";
 import { stableLeader } from "../mutants/stable-leader.ts";
 import { synod } from "../mutants/synod.ts";
+import { launcher } from "../support/command.ts";
 
 const withLeader = ["O-14", "O-23", "R-1", "R-3b", "R-17a", "R-23", "MP-6", "MP-17", "MP-21"];
 const withoutLeader = ["E-9a", "AT-7"];
@@ -26,11 +33,12 @@ const { values } = parseArgs({
     seeds: { type: "string", default: "100" },
   },
 });
-const [starts, seeds] = (["starts", "seeds"] as const).map((flag) => {
-  if (!/^[1-9]\d*$/.test(values[flag]))
-    throw new UsageError(`--${flag} ${values[flag]}: allowed: a whole number from 1`);
+const countOf = (flag: "starts" | "seeds", least: number): number => {
+  if (!/^\d+$/.test(values[flag]) || Number(values[flag]) < least)
+    throw new UsageError(`--${flag} ${values[flag]}: allowed: a whole number from ${least}`);
   return Number(values[flag]);
-}) as [number, number];
+};
+const [starts, seeds] = [countOf("starts", 0), countOf("seeds", 1)];
 const chosen = values.only.split(",").map((id) => {
   const mutant = mutants.find((each) => each.id === id);
   if (mutant === undefined) throw new UsageError(`--only ${id}: allowed: ids from test/mutants/README.md`);
@@ -38,14 +46,60 @@ const chosen = values.only.split(",").map((id) => {
 });
 const firstSeeds = Array.from({ length: starts }, (_, start) => 1 + start * seeds);
 
-const cellOf = ({ isFound, walks, cpuMs }: Effort): string =>
-  isFound ? `${walks.toLocaleString("en-US")} in ${(cpuMs / 1000).toFixed(1)} s` : "–";
+/** Linux counts the user and system time of a process in hundredths of a second. */
+const cpuSecondsOf = (pid: number): number => {
+  const fields = readFileSync(`/proc/${pid}/stat`, "utf8").split(") ")[1]!.split(" ");
+  return (Number(fields[11]) + Number(fields[12])) / 100;
+};
+
+/** Returns null if all cases pass. */
+const firstFailure = async (mutant: Mutant) => {
+  const env = { ...process.env, ...environmentOf(mutant), NO_COLOR: "1" };
+  const register = import.meta.resolve("../mutants/register.ts");
+  const began = performance.now();
+  const child = spawn(process.execPath, ["--import", register, launcher, "test", "-p", mutant.protocol], {
+    cwd: fileURLToPath(new URL("../../", import.meta.url)),
+    env,
+    stdio: ["ignore", "pipe", "inherit"],
+  });
+  const closed = once(child, "close");
+  for await (const line of createInterface(child.stdout)) {
+    if (!line.startsWith("✗ ")) continue;
+    const found = { name: line.slice(2), seconds: (performance.now() - began) / 1000, cpu: cpuSecondsOf(child.pid!) };
+    child.kill();
+    child.stdout.resume();
+    await closed;
+    return found;
+  }
+  const [code] = await closed;
+  if (code !== 0) throw new Error(`${mutant.id}: the command ended with ${code}, and printed no failure`);
+  return null;
+};
+
+/** A search that finds nothing counts as longer than any other. */
+const walksOf = async (mutant: Mutant): Promise<string[]> => {
+  const hunter = import.meta.resolve("../mutants/hunter.ts");
+  const efforts = await callMutated<Effort[]>(mutant, hunter, "shortWalkEfforts", mutant, firstSeeds, seeds);
+  const found = efforts.filter(({ isFound }) => isFound).sort((a, b) => a.walks - b.walks);
+  return [`${found.length} of ${starts}`, found[starts >> 1]?.walks.toLocaleString("en-US") ?? "–"];
+};
 
 const print = (cells: readonly string[]): void => console.log(`| ${cells.join(" | ")} |`);
 
-print(["mistake", ...firstSeeds.map((first) => `from seed ${first}`), "found"]);
+const heads = [
+  "mistake",
+  "first failure, s",
+  "CPU time, s",
+  "case",
+  ...(starts > 0 ? ["found by walks", "walks"] : []),
+];
+print(heads);
+print(heads.map(() => "---"));
+let quick = 0;
 for (const mutant of chosen) {
-  const hunter = import.meta.resolve("../mutants/hunter.ts");
-  const efforts = await callMutated<Effort[]>(mutant, hunter, "shortWalkEfforts", mutant, firstSeeds, seeds);
-  print([mutant.id, ...efforts.map(cellOf), `${efforts.filter(({ isFound }) => isFound).length} of ${starts}`]);
+  const found = await firstFailure(mutant);
+  if (found !== null && found.seconds <= 10) quick++;
+  const cells = found === null ? ["–", "–", "none"] : [found.seconds.toFixed(1), found.cpu.toFixed(1), found.name];
+  print([mutant.id, ...cells, ...(starts > 0 ? await walksOf(mutant) : [])]);
 }
+console.log(`\n${quick} of ${chosen.length} mistakes are refuted within ten seconds.`);

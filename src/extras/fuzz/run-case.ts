@@ -287,7 +287,7 @@ const countingBytes = (
   };
 };
 
-const findingOf = ({ check, detail }: Violation): Finding => ({ kind: check, detail });
+export const findingOf = ({ check, detail }: Violation): Finding => ({ kind: check, detail });
 
 /** Returns whether some replica ended with fewer commands than another of its group. */
 const hasLaggard = ({ executedCommands, executedInMoreGroups }: SimulationOutcome): boolean =>

@@ -4,20 +4,24 @@
  */
 import { refusalIn } from "../../hosts/plugins/refusals.ts";
 import type { Piscina } from "piscina";
-import type { FuzzTask, FuzzTaskResult } from "./task.ts";
+import type { FuzzTaskResult } from "./task.ts";
 
 /** If the task has ended early, `index` says in which of its runs, from 0. */
-export type TaskOutcome =
-  | { readonly result: FuzzTaskResult }
+export type TaskOutcome<Result = FuzzTaskResult> =
+  | { readonly result: Result }
   | { readonly index: number; readonly kind: "hang" | "exception" | "interrupted"; readonly why: string };
 
-/** `timeout` is the limit for one run or walk, in ms of real time. A hang is detected within twice that time. */
-export const runWithWatchdog = async (
+/**
+ * `timeout` is the limit for one run or walk, in ms of real time. A hang is detected within twice that time. `name` is the export
+ * that takes the task.
+ */
+export const runWithWatchdog = async <Result = FuzzTaskResult>(
   pool: Piscina,
-  task: FuzzTask,
+  task: object,
   timeout: number,
   signal: AbortSignal,
-): Promise<TaskOutcome> => {
+  name = "default",
+): Promise<TaskOutcome<Result>> => {
   const begun = new Int32Array(new SharedArrayBuffer(8));
   const stuck = new AbortController();
   let before = -1;
@@ -29,8 +33,8 @@ export const runWithWatchdog = async (
   try {
     const result = (await pool.run(
       { ...task, begun },
-      { signal: AbortSignal.any([signal, stuck.signal]) },
-    )) as FuzzTaskResult;
+      { name, signal: AbortSignal.any([signal, stuck.signal]) },
+    )) as Result;
     return { result };
   } catch (error) {
     const runs = Atomics.load(begun, 0);

@@ -11,13 +11,13 @@ import { accepts } from "../../hosts/plugins/modules.ts";
 import type { SimulationOutcome } from "../../hosts/sim/simulation.ts";
 import { distancesFrom } from "../../cluster/network/closed-forms.ts";
 import { steadyWorkload } from "../fuzz/steady.ts";
-import { checkedRun, firstFailing, stepsAt, timeoutOf, type Case, type Tested } from "./case.ts";
+import { checkedRun, firstFailing, stepsAt, timeoutOf, type Case, type Complaint, type Tested } from "./case.ts";
 import type { TestRun } from "./simulation.ts";
 
 export const abilityCases = (tested: Tested, onRemark: (remark: string) => void): Case[] => {
   const { protocol, options, replicas } = tested;
   const { changesMembers, transfersLeadership, snapshots, readKinds, registers } = capabilitiesOf(protocol);
-  const caseIf = (isDeclared: boolean, name: string, run: (tested: Tested) => Iterable<string>): Case[] =>
+  const caseIf = (isDeclared: boolean, name: string, run: (tested: Tested) => Iterable<Complaint>): Case[] =>
     isDeclared ? [{ name, failures: () => run(tested) }] : [];
   const predicts = protocol.closedForm !== undefined || protocol.alwaysFast !== undefined;
   return [
@@ -38,7 +38,7 @@ export const abilityCases = (tested: Tested, onRemark: (remark: string) => void)
 const lightLoad = { clientsPerSite: 1, think: 200 * millisecond };
 
 /** A protocol that executes a change like any other command stops when the old members are gone. */
-function* replaceMembers(tested: Tested): Generator<string> {
+function* replaceMembers(tested: Tested): Generator<Complaint> {
   const { protocol, options, replicas } = tested;
   const timeout = timeoutOf(tested);
   let spares = replicas;
@@ -84,7 +84,7 @@ const undoneIn = ({ maintenance }: SimulationOutcome): string[] =>
     .map(({ type, note }) => `liveness: a ${type} failed without any fault: ${note}`);
 
 /** A protocol promises no time for a transfer, so the limit leaves room for several ordinary elections. */
-function* transferLeadership(tested: Tested): Generator<string> {
+function* transferLeadership(tested: Tested): Generator<Complaint> {
   const requestTimeout = 10 * timeoutOf(tested);
   const gap = requestTimeout + timeoutOf(tested);
   const steps = keepersOf(tested)
@@ -98,7 +98,7 @@ function* transferLeadership(tested: Tested): Generator<string> {
 /** A protocol may keep its latest commands, so one that has dropped too few gets longer runs, up to this many writes. */
 const maxRetained = 30_000;
 
-function* takeSnapshots(tested: Tested, onRemark: (remark: string) => void): Generator<string> {
+function* takeSnapshots(tested: Tested, onRemark: (remark: string) => void): Generator<Complaint> {
   const [valueBytes, interval, clientsPerSite] = [500, 50 * millisecond, 2];
   for (let at = 4 * second; ; at *= 4) {
     const outcome = yield* checkedRun(tested, {
@@ -127,7 +127,7 @@ function* takeSnapshots(tested: Tested, onRemark: (remark: string) => void): Gen
   }
 }
 
-function* predict({ protocol, options, replicas }: Tested): Generator<string> {
+function* predict({ protocol, options, replicas }: Tested): Generator<Complaint> {
   protocol.alwaysFast?.(replicas, options);
   if (protocol.closedForm === undefined) return;
   const topology = evenTopology(replicas, 20);
@@ -142,7 +142,7 @@ function* predict({ protocol, options, replicas }: Tested): Generator<string> {
  * A read must not rely on a round of messages that began before it arrived. That mistake shows only if a write completes between
  * the two. So links are short, requests do not wait for each other, and the replies to one replica are slow.
  */
-function* readRuns(tested: Tested, readBy: ReadKind): Generator<[string, Iterable<string>]> {
+function* readRuns(tested: Tested, readBy: ReadKind): Generator<[string, Iterable<Complaint>]> {
   const { protocol, replicas } = tested;
   const timeout = timeoutOf(tested);
   const { registers, transfersLeadership } = capabilitiesOf(protocol);
@@ -172,7 +172,7 @@ function* readRuns(tested: Tested, readBy: ReadKind): Generator<[string, Iterabl
     extra: Math.min(Math.round(by * timeout), 8 * second),
   });
   const mute: Fault = { type: "cut", from: 0, to: "all" };
-  function* undisturbed(): Generator<string> {
+  function* undisturbed(): Generator<Complaint> {
     const { recorder } = yield* run(4, [], { ...lightLoad, openLoop: null });
     if (readBy !== "log" && recorder.counts[readBy] === 0)
       yield `although reads.${readBy} is set, no read took that path`;

@@ -2,33 +2,73 @@
 import { RecordedHistory } from "../../check/recorded-history.ts";
 import { statusLines } from "../../check/status-text.ts";
 import { capabilitiesOf } from "../../sdk/core/capabilities.ts";
-import { millisecond, second, type Micros } from "../../sdk/core/ids.ts";
+import { firstReplicas, millisecond, second, type Micros } from "../../sdk/core/ids.ts";
 import type { Fault, Step } from "../../cluster/faults/scenario.ts";
+import { Coverage, type HarnessState } from "../../hosts/sim/coverage.ts";
 import type { SimulationOutcome } from "../../hosts/sim/simulation.ts";
 import type { SimulationHooks } from "../../hosts/sim/world.ts";
-import { historyFindings, type Subject } from "../fuzz/run-case.ts";
+import { findingOf, historyFindings, type Finding, type Subject } from "../fuzz/run-case.ts";
 import { simulateProtocol, type TestRun } from "./simulation.ts";
 import { plural } from "../../sdk/core/lists.ts";
-import { afterDrain, causeOfSilence } from "../../check/violation.ts";
+import { afterDrain, causeOfSilence, type CheckName } from "../../check/violation.ts";
 
-export interface ConformanceCase {
+/** A search runs many seeds, which do not depend on each other. Any other case runs as a whole. */
+export interface SuiteCase {
   readonly name: string;
-  /** Throws an `Error` that says what is wrong and how to replay it. The outcome is deterministic. */
-  readonly run: () => Promise<void>;
-  /** A long case is divided, so that each part stays within a test runner's time limit. This is the name of the whole. */
-  readonly partOf?: string;
+  /** A search has the seeds from 1 to this one. */
+  readonly seeds?: number;
+  /** A test runner gets the search in parts of so many seeds, to stay within its time limit. */
+  readonly seedsPerPart?: number;
+  /** Throws an `Error` that says what is wrong and how to replay it. A search runs only the seeds from `first` to `last`. */
+  readonly run: (first: number, last: number) => Promise<void>;
 }
+
+/** A case throws this if a check of safety has failed. */
+export class Unsafe extends Error {}
+
+/** Replicas that end in different states are not among these, because one of them may only lag. */
+const ofSafety = new Set<string>([
+  "linearizable",
+  "serializable",
+  "reads",
+  "ledger",
+  "exactlyOnce",
+  "durable",
+  "agreement",
+  "leaders",
+  "invariants",
+] satisfies CheckName[]);
+
+/** Returns the error of a case that has failed with these findings. */
+export const errorFor = (findings: readonly { readonly kind: string }[], text: string): Error =>
+  findings.some(({ kind }) => ofSafety.has(kind)) ? new Unsafe(text) : new Error(text);
 
 export const failureText = (name: string, lines: readonly string[], replay: string): string =>
   [name, ...lines.map((line) => line.replaceAll(/^/gm, "  ")), `  replay: ${replay}`].join("\n");
 
-/** A case passes if `failures` yields nothing. */
+/** A checker's finding, or a line of the case itself. */
+export type Complaint = Finding | string;
+
+/** A fixed case passes if `failures` yields nothing. */
 export interface Case {
   readonly name: string;
-  readonly failures: () => Iterable<string>;
+  readonly failures: () => Iterable<Complaint>;
   /** This is true if its replay needs `--seeds`. */
   readonly usesSeeds?: boolean;
 }
+
+/** Hears what the cases do besides passing or failing. */
+export interface Listener {
+  readonly onRemark: (remark: string) => void;
+  /** A run or a walk begins. */
+  readonly onRun: () => void;
+  /** A replica has installed the snapshot of another. */
+  readonly onInstall: () => void;
+}
+
+export const reportInstalls = (reached: ReadonlyMap<string, number>, listener: Listener | undefined): void => {
+  if (reached.has("snapshot installed" satisfies HarnessState)) listener?.onInstall();
+};
 
 export interface Tested extends Subject {
   /** These are the protocol's options as the user typed them. */
@@ -37,6 +77,7 @@ export interface Tested extends Subject {
   readonly replicas: number;
   /** The hook of that name, which only a plug-in has. */
   readonly neededCommand?: (() => void) | undefined;
+  readonly listener?: Listener;
 }
 
 /**
@@ -60,6 +101,18 @@ export const bounded = (): SimulationHooks => {
   };
 };
 
+/** Calls `simulate` with the hooks of a fixed run, and tells the listener about it. */
+export const observed = <T>(
+  { replicas, neededCommand, listener }: Tested,
+  simulate: (hooks: SimulationHooks) => T,
+): T => {
+  const coverage = new Coverage(firstReplicas(replicas));
+  listener?.onRun();
+  const outcome = simulate({ ...bounded(), neededCommand, coverage });
+  reportInstalls(coverage.counts, listener);
+  return outcome;
+};
+
 /** Schedules count in this unit, so that they leave time for elections. It is at least a second, because links may be slow. */
 export const timeoutOf = ({ protocol, options }: Pick<Subject, "protocol" | "options">): Micros => {
   const detection = protocol.failureDetection?.(options) ?? "none";
@@ -80,22 +133,21 @@ export function* checkedRun(
   tested: Tested,
   { steps, ...run }: TestRun & { readonly steps?: readonly Step[] },
   hooks: SimulationHooks = {},
-): Generator<string, SimulationOutcome> {
+): Generator<Complaint, SimulationOutcome> {
   const { protocol, replicas, set: options, neededCommand } = tested;
   const scenario = steps === undefined ? null : { name: "conformance", steps };
   // Only the history shows what the reads of registers have returned.
   const history = capabilitiesOf(protocol).registers && run.mixed !== undefined ? new RecordedHistory() : null;
-  const outcome = simulateProtocol(
-    protocol,
-    { replicas, options, shortestTurn, scenario, ...run },
-    { ...bounded(), neededCommand, ...hooks, ...(history && { history }) },
+  const outcome = observed(tested, (usual) =>
+    simulateProtocol(
+      protocol,
+      { replicas, options, shortestTurn, scenario, ...run },
+      { ...usual, ...hooks, ...(history && { history }) },
+    ),
   );
   const { violations, failed, unknown, recorder, executedCommands, statuses } = outcome;
-  for (const { check, detail } of violations) yield `${check}: ${detail}`;
-  if (history !== null) {
-    const { findings } = historyFindings(tested, history, undefined, { seed: 1, readBy: run.readBy });
-    for (const { kind, detail } of findings) yield `${kind}: ${detail}`;
-  }
+  yield* violations.map(findingOf);
+  if (history !== null) yield* historyFindings(tested, history, undefined, { seed: 1, readBy: run.readBy }).findings;
   const open = failed + unknown;
   if (open > 0) {
     yield [
@@ -112,7 +164,7 @@ export function* checkedRun(
 }
 
 /** Returns the failures of the first run that has any, below the words that describe that run. */
-export const firstFailing = (runs: Iterable<readonly [what: string, failures: Iterable<string>]>): string[] => {
+export const firstFailing = (runs: Iterable<readonly [what: string, failures: Iterable<Complaint>]>): Complaint[] => {
   for (const [what, [...failures]] of runs) if (failures.length > 0) return [`${what}:`, ...failures];
   return [];
 };

@@ -1,5 +1,6 @@
 /** The entry point `paxbench/testing`, which authors import to test their protocols. */
-export * from "./link-patterns.ts";
+export { linkPatterns, patternText, serviceUnder } from "./link-patterns.ts";
+export type { LinkPattern, PatternRun, Service } from "./link-patterns.ts";
 export * from "./scripted-cluster.ts";
 export * from "./simulation.ts";
 export * from "./suite.ts";

@@ -1,4 +1,5 @@
 /** Runs a protocol under every pattern of broken links that leaves a quorum fully linked. */
+import type { Evidence } from "../../check/violation.ts";
 import { capabilitiesOf } from "../../sdk/core/capabilities.ts";
 import { majorityOf, millisecond, type ReplicaId } from "../../sdk/core/ids.ts";
 import { parseOptions } from "../../sdk/core/option.ts";
@@ -43,13 +44,13 @@ export interface Service {
 /** These are counted in the protocol's timeouts. */
 const [settling, observed] = [8, 6];
 
-/** Applies the patterns one after the other, and returns how the cluster serves once it has adapted to the last. */
-export const serviceUnder = (
+/** This is `serviceUnder` with the violations as the checkers report them. */
+export const outcomeUnder = (
   protocol: AnyProtocol,
   patterns: readonly LinkPattern[],
   { replicas, options = {}, readBy, seed = 1 }: PatternRun,
   hooks: SimulationHooks = {},
-): Service => {
+): Omit<Service, "violations"> & Pick<Evidence, "violations"> => {
   const values = parseOptions<object>(protocol.name, protocol.options, new Map(Object.entries(options)));
   const timeout = timeoutOf({ protocol, options: values });
   const steps = patterns.flatMap((pairs, index) =>
@@ -83,8 +84,19 @@ export const serviceUnder = (
   return {
     state: completed === 0 ? "stopped" : longestStall > timeout ? "interrupted" : "serves",
     replies: completed,
-    violations: violations.map(({ check, detail }) => `${check}: ${detail}`),
+    violations,
   };
+};
+
+/** Applies the patterns one after the other, and returns how the cluster serves once it has adapted to the last. */
+export const serviceUnder = (
+  protocol: AnyProtocol,
+  patterns: readonly LinkPattern[],
+  run: PatternRun,
+  hooks: SimulationHooks = {},
+): Service => {
+  const { violations, ...service } = outcomeUnder(protocol, patterns, run, hooks);
+  return { ...service, violations: violations.map(({ check, detail }) => `${check}: ${detail}`) };
 };
 
 /** Links that are cut in both patterns stay cut, so no replica hears of them in between. */

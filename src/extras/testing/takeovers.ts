@@ -6,7 +6,16 @@ import { millisecond, second, type ReplicaId } from "../../sdk/core/ids.ts";
 import type { Fault, Step } from "../../cluster/faults/scenario.ts";
 import type { SimulationHooks } from "../../hosts/sim/world.ts";
 import { steadyWorkload } from "../fuzz/steady.ts";
-import { checkedRun, firstFailing, sampleOf, stepsAt, timeoutOf, type Case, type Tested } from "./case.ts";
+import {
+  checkedRun,
+  firstFailing,
+  sampleOf,
+  stepsAt,
+  timeoutOf,
+  type Case,
+  type Complaint,
+  type Tested,
+} from "./case.ts";
 
 interface Takeover {
   /** With three replicas, the old leader returns when the new one dies. With five it stays down, with what only it knows. */
@@ -52,7 +61,7 @@ const deathOf = (replica: ReplicaId | "leader", at: number): Step[] => [
   ...stepsAt(at + mutedFor, { type: "crash", replica }, { type: "heal" }),
 ];
 
-function* runsOf(tested: Tested, some: readonly Takeover[]): Generator<[string, Iterable<string>]> {
+function* runsOf(tested: Tested, some: readonly Takeover[]): Generator<[string, Iterable<Complaint>]> {
   const timeout = timeoutOf(tested);
   // Clients write only at these times, which keeps the backlog at its size and the run cheap.
   const [lags, dies, resumes] = [timeout, 5 * timeout, 12 * timeout];

@@ -27,6 +27,12 @@ export const thrown = (error: unknown): string => {
   return `${error.name}: ${error.message}${location === null ? "" : ` (${location[1]}${location[2]})`}`;
 };
 
+/** Describes an exception that nothing has caught, and whose stack names no file of the harness. */
+export const uncaughtInPlugin = (stack: string): string => {
+  const [what, frame = "no stack"] = stack.split(/\n\s+at /);
+  return `a plug-in threw an uncaught exception, for example in a timer: ${what} (${frame})`;
+};
+
 /** Returns a message with a remedy if the error or one of its causes says that memory ran out, and otherwise null. */
 export const outOfMemory = (error: unknown): string | null => {
   if (!(error instanceof Error)) return null;
