@@ -97,6 +97,16 @@ describe("the expected check fails", simulation, () => {
   test.each(others)("$id: $what", wide, (mutant) => expectCaught(mutant, mutant.caughtBy));
 });
 
+// A hunt passes even if the search has become far weaker. Each bound is about a third of the walks that fail, and without the rule none does.
+test.each([
+  ["old replies come back", "MP-6", 100, 6],
+  ["the next quorum knows least", "SL-3", 300, 3],
+])("because %s, many reigns among five find %s", simulation, async (_, id, walks, least) => {
+  const mutant = byId(id);
+  const counter = import.meta.resolve("./failing-reigns.ts");
+  expect(await callMutated(mutant, counter, "failingReigns", mutant.protocol, 5, walks)).toBeGreaterThanOrEqual(least);
+});
+
 describe("a hunt", wide, () => {
   test("searches if the recorded seed finds nothing", async () => {
     const mutant = byId("R-4");
