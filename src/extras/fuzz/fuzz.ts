@@ -41,26 +41,38 @@ export const runKept = async (
   kept: Kept,
   sought: string | undefined,
   maySearch: boolean,
+  timeout: number,
 ): Promise<FuzzOutcome & { readonly divergence: string | null; readonly similar: boolean | null }> => {
   const { seed } = "walk" in kept ? kept.walk : kept.run;
   const limits: CaseLimits = { mode: modeOf(kept) };
   const task = { subject, seed, limits, kept };
-  const replay = await inNewThread("trace", task);
+  const { traced: replay, fatal } = await inNewThread("trace", task, timeout);
+  if (replay === null)
+    return {
+      ...sumOf([]),
+      seeds: 1,
+      ranges: [],
+      failures: fatal,
+      traced: null,
+      interrupted: null,
+      divergence: null,
+      similar: null,
+    };
   const divergence = divergenceOf(kept, replay.kept);
   const searches = maySearch && sought !== undefined && divergence !== null && replay.findings.length === 0;
-  const traced = (searches ? await inNewThread("traceSimilar", { ...task, kind: sought }) : null) ?? replay;
+  const other = searches ? await inNewThread("traceSimilar", { ...task, kind: sought }, timeout) : untraced;
+  const traced = other.traced ?? replay;
   const finding = traced.findings.find(({ kind }) => kind === sought) ?? traced.findings[0];
-  const failures = finding === undefined ? [] : [{ seed, limits, finding }];
-  const similar = searches ? failures.length > 0 : null;
+  const failures = finding === undefined ? other.fatal : [{ seed, limits, finding }];
   return {
     ...tallyOf([replay], []),
     remarks: remarksOf(replay, seed, limits.mode),
     ranges: [],
     failures,
-    traced,
+    traced: other.fatal.length > 0 ? null : traced,
     interrupted: null,
     divergence,
-    similar,
+    similar: searches ? failures.length > 0 : null,
   };
 };
 
@@ -147,26 +159,40 @@ export const fuzz = async (
   } finally {
     await Promise.all(threads.map((thread) => thread.destroy()));
   }
-  // A run that does not finish cannot be traced.
   const drawn: Failure | Pick<Failure, "seed" | "limits" | "walk"> | undefined =
     failures[0] ?? (trace && seeds > 0 ? { seed: firstSeed, limits } : undefined);
-  const traced =
-    drawn === undefined || isFatal(failures[0]) || signal.aborted
-      ? null
-      : await inNewThread("trace", {
-          subject,
-          seed: drawn.seed,
-          limits: drawn.limits,
-          kept: drawn.walk && { walk: drawn.walk },
-        });
+  const task = drawn && { subject, seed: drawn.seed, limits: drawn.limits, kept: drawn.walk && { walk: drawn.walk } };
+  // A run that does not finish cannot be traced.
+  const { traced, fatal } =
+    task === undefined || isFatal(failures[0]) || signal.aborted
+      ? untraced
+      : await inNewThread("trace", task, timeout, signal);
+  failures.splice(1, 0, ...fatal);
   return { ...sumOf(ranges), ranges, failures, traced, interrupted: signal.aborted ? inProgress : null };
 };
 
+/** If the run has hung or ended its thread, `fatal` has that one failure, and `traced` is null. */
+interface Tracing {
+  readonly traced: Traced | null;
+  readonly fatal: readonly Failure[];
+}
+
+const untraced: Tracing = { traced: null, fatal: [] };
+
 /** A new thread has none of the state that a protocol's module keeps between runs, just like a replay. */
-const inNewThread = async <N extends "trace" | "traceSimilar">(name: N, task: Parameters<(typeof tasks)[N]>[0]) => {
+const inNewThread = async <N extends "trace" | "traceSimilar">(
+  name: N,
+  task: Parameters<(typeof tasks)[N]>[0],
+  timeout: number,
+  signal = new AbortController().signal,
+): Promise<Tracing> => {
   const pool = new Piscina({ filename, maxThreads: 1 });
   try {
-    return (await pool.run(task, { name })) as Awaited<ReturnType<(typeof tasks)[N]>>;
+    const outcome = await runWithWatchdog<Traced | null>(pool, task, timeout, signal, name);
+    if ("result" in outcome) return { traced: outcome.result, fatal: [] };
+    const { kind, why } = outcome;
+    if (kind === "interrupted") return untraced;
+    return { traced: null, fatal: [{ seed: task.seed, limits: task.limits, finding: { kind, detail: why } }] };
   } finally {
     await pool.destroy();
   }

@@ -39,14 +39,17 @@ export interface SubjectSpec {
   readonly workloadOptions: object;
 }
 
-export interface FuzzTask {
+interface Watched {
+  /** Counters of the runs and of the walks that have begun, in shared memory, for the watchdog. */
+  readonly begun?: Int32Array;
+}
+
+export interface FuzzTask extends Watched {
   readonly subject: SubjectSpec;
   readonly seeds: readonly number[];
   readonly limits: CaseLimits;
   /** If this is false, failures are reported as they were found. */
   readonly shrink: boolean;
-  /** Counters of the runs and of the walks that have begun, in shared memory, for the watchdog. */
-  readonly begun?: Int32Array;
 }
 
 /** The first finding of a seed, and the limits under which it occurs. */
@@ -66,7 +69,7 @@ export type Kept = ({ readonly run: FuzzCase } | { readonly walk: WalkCase }) & 
   readonly recording?: Recording | undefined;
 };
 
-export interface TraceTask {
+export interface TraceTask extends Watched {
   readonly subject: SubjectSpec;
   readonly seed: number;
   readonly limits: CaseLimits;
@@ -83,12 +86,13 @@ export interface Traced extends CaseOutcome {
   readonly kept: Kept;
 }
 
-export const trace = async ({ subject: spec, seed, limits, kept }: TraceTask): Promise<Traced> => {
+const traced = async ({ subject: spec, seed, limits, kept, begun = new Int32Array(2) }: TraceTask): Promise<Traced> => {
   const subject = await subjectOf(spec);
+  Atomics.add(begun, 0, 1);
   const given: Kept =
     kept ??
     (isWalked(limits.mode)
-      ? { walk: walkSeed(subject, seed, limits).walk! }
+      ? { walk: walkSeed(subject, seed, limits, () => Atomics.add(begun, 1, 1)).walk! }
       : { run: timedCaseOf(subject, seed, limits) });
   const drawn = "walk" in given ? given.walk : given.run;
   const { replicas, spares = 0, clients, revision = latestRevision } = drawn;
@@ -107,11 +111,16 @@ export const trace = async ({ subject: spec, seed, limits, kept }: TraceTask): P
   return { ...outcome, seed, limits, run: taken.runOf(clients * (replicas - spares)), kept: { run, recording } };
 };
 
+export const trace = keepingRefusals(traced);
+
 /** Traces a run that resembles `kept` and fails the check `kind`, if it finds one. */
-export const traceSimilar = async (task: TraceTask & { readonly kind: string }): Promise<Traced | null> => {
-  const kept = await similarFailure(await subjectOf(task.subject), task.kept!, task.kind);
-  return kept && trace({ ...task, kept });
-};
+export const traceSimilar = keepingRefusals(async (task: TraceTask & { readonly kind: string }) => {
+  const { begun = new Int32Array(2) } = task;
+  const kept = await similarFailure(await subjectOf(task.subject), task.kept!, task.kind, () =>
+    Atomics.add(begun, 0, 1),
+  );
+  return kept && traced({ ...task, kept });
+});
 
 const subjectOf = async (spec: SubjectSpec): Promise<Subject> => {
   const { protocol, options, typed, workload: url, workloadOptions } = spec;

@@ -55,7 +55,7 @@ it("some seeds start with a minority down, which is back before the end", () => 
   expect(counts).toEqual(expect.arrayContaining([0, 1, 2]));
 });
 
-const follows = async (...given: Parameters<typeof replayCase>) => (await replayCase(...given)).replayed.followed;
+const follows = async (spec, given) => (await replayCase(spec, given, 120_000)).replayed.followed;
 
 it("a case keeps its order of execution, which is the former one if it names none", simulation, async () => {
   const spec = await specOf("epaxos", "conflict");
@@ -93,7 +93,7 @@ it.each([
 
 it("a case is refused if the protocol lacks its kind of read", async () => {
   const given = stored({ walk: { ...walk, readBy: "lease" } });
-  await expect(replayCase(await specOf("./sequencer.mjs"), given)).rejects.toThrow("has no lease reads");
+  await expect(replayCase(await specOf("./sequencer.mjs"), given, 120_000)).rejects.toThrow("has no lease reads");
 });
 
 it("values keep all their bytes", () => {

@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
+import { replayCase } from "../../../src/extras/fuzz/case-file.ts";
 import { fuzz, type FuzzOutcome } from "../../../src/extras/fuzz/fuzz.ts";
 import runSeeds, { trace } from "../../../src/extras/fuzz/task.ts";
 import { loadProtocol, resolvePlugin } from "../../../src/hosts/plugins/modules.ts";
@@ -165,6 +166,41 @@ describe("fuzz finds a protocol that", () => {
     await until(() => existsSync(started));
     interrupt.abort();
     expect(await outcome).toMatchObject({ interrupted: [5], failures: [] });
+  });
+});
+
+describe("a run that is traced in a new thread", () => {
+  const request = { type: "request", client: 0, replica: 0 };
+  const walk = { seed: 5, nth: 0, replicas: 3, clients: 3, short: true, options: {}, steps: [request] };
+  const saved = { schema: "paxbench.fuzz-case/2", workload: "mixed", set: [], finding: null };
+
+  it.each([
+    ["does not return", "while (true);", "1s", "hang"],
+    ["ends its thread", "process.exit(0);", "60s", "exception"],
+  ])("fails the replay of a case if it %s", async (_, onRequest, timeout, kind) => {
+    const protocol = fileOf(stranger({ onRequest }));
+    writeFileSync(join(folder, "case.json"), JSON.stringify({ ...saved, protocol, walk }));
+    const { code, stdout } = await runCommand(["fuzz", "--case", "case.json", "--timeout", timeout, "--json"], folder);
+    expect([code, JSON.parse(stdout)]).toMatchObject([1, { seeds: 1, violations: [{ seed: 5, kind }] }]);
+  });
+
+  it("fails the search for a run that resembles a case if it ends its thread", async () => {
+    const recording = { operations: [], requests: [], messages: { count: 1, checksum: 1 } };
+    const kept = { walk: { ...walk, steps: [] }, recording };
+    const old = { ...saved, protocol: "any", finding: { kind: "ledger", detail: "" }, kept };
+    expect(await replayCase(subjectOf(stranger({ onMessage: "process.exit(0);" })), old, 120_000)).toMatchObject({
+      failures: [{ finding: { kind: "exception" } }],
+      replayed: { followed: false, similarRunFails: true },
+    });
+  });
+
+  it("does not lose the failure of a campaign if it ends its thread", async () => {
+    const loaded = JSON.stringify(join(folder, "loaded"));
+    const start = `import { existsSync, writeFileSync } from "node:fs";
+      if (existsSync(${loaded})) globalThis.isLater = true; else writeFileSync(${loaded}, "");`;
+    const onMessage = "if (globalThis.isLater) process.exit(0); throw new Error('first');";
+    const { failures, traced } = await fuzzed(`${start} ${stranger({ onMessage })}`, { seeds: 1 });
+    expect([failures.map(({ finding }) => finding.kind), traced]).toEqual([["invariants", "exception"], null]);
   });
 });
 
