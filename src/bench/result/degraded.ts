@@ -1,4 +1,5 @@
 /** Tells a cluster that was measured with replicas down from one whose failover was measured. */
+import { harnessOptionOf } from "./harness-option.ts";
 import { byChance } from "./interval.ts";
 import type { Faults, RunResult } from "./result.ts";
 
@@ -27,7 +28,7 @@ export function signOfFailover(run: Observed): string | null {
   const nextStepMs = Math.min(...disturbancesOf(run).flatMap(({ atMs, inWarmup }) => (inWarmup ? [] : atMs)));
   const elected = leaders ?? partitions.flatMap((partition) => partition.leaders);
   // Leaders may follow a load that moves.
-  if (!run.options["shift"] && elected.some(({ atMs }) => atMs > 0 && atMs < nextStepMs))
+  if (!harnessOptionOf(run, "shift") && elected.some(({ atMs }) => atMs > 0 && atMs < nextStepMs))
     return "a leader was elected only after the warm-up";
   // A later step can hold requests up too.
   if (nextStepMs === Infinity && latencyMs.response.max >= warmupMs) return "a request took longer than the warm-up";

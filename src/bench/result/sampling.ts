@@ -1,4 +1,5 @@
 /** Estimates from a run's own requests how far another seed could move its figures. */
+import { harnessOptionOf } from "./harness-option.ts";
 import type { Histogram } from "hdr-histogram-js";
 import type { Micros } from "../../sdk/core/ids.ts";
 import { byChance } from "./interval.ts";
@@ -58,8 +59,8 @@ const inMs = (micros: number): number => Math.round(micros) / 1000;
  * what six seeds showed with 3 to 9 replicas and 1 to 30 clients per site.
  */
 export const rhythmErrorOf = (run: RunResult, isPercentile: boolean): number => {
-  const { openLoop, options, paths, leaders, conflictRate } = run;
-  if (openLoop || options["think"] || !paths || leaders?.length) return 1;
+  const { openLoop, paths, leaders, conflictRate } = run;
+  if (openLoop || harnessOptionOf(run, "think") || !paths || leaders?.length) return 1;
   // Rhythms differ less if every command takes the slow path in all of them.
   if (paths.fastRate < 0.1) return isPercentile ? 1.4 : 1.2;
   if ((conflictRate?.nominal ?? 0) < 0.9) return 1;
@@ -91,11 +92,12 @@ const atBound = (run: RunResult, side: 0 | 1): RunResult => {
  * Random arrivals and pauses give the error of a Poisson count. Other clients are as regular as their latency, but their
  * replies come in waves, of which the measured window may catch one more or less.
  */
-const throughputError = ({ openLoop, options, clientsPerSite }: RunResult, site: SiteResult): number => {
+const throughputError = (run: RunResult, site: SiteResult): number => {
+  const { openLoop, clientsPerSite } = run;
   const { count, mean } = site.latencyMs.response;
   if (site.sampling === undefined || mean === 0) return 0;
   const share =
-    openLoop || options["think"]
+    openLoop || harnessOptionOf(run, "think")
       ? byChance(count, standardErrors) / count
       : 1 - site.sampling.mean[0] / mean + (site.clients ?? clientsPerSite) / count;
   return share * site.throughputOpsPerSec;

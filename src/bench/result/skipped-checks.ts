@@ -2,6 +2,7 @@
  * Explains why a check has no verdict: it needs a flag, this run made it impossible, or it does not apply to the
  * system.
  */
+import { harnessOptionOf } from "./harness-option.ts";
 import type { CheckName } from "../../check/violation.ts";
 import { noQuorum } from "../../cluster/faults/range-liveness.ts";
 import { leftOpen } from "./liveness.ts";
@@ -23,8 +24,8 @@ export const skippedChecks = (run: RunResult): SkippedCheck[] =>
   (Object.keys(run.checks) as CheckName[]).flatMap((check) => skipOf(run, check) ?? []);
 
 /** Returns how many ms in the past the run's reads were. */
-export const stalenessOf = ({ readBy, options }: RunResult): number =>
-  readBy === "snapshot" ? Number(options["run.staleness"] ?? options["staleness"] ?? 0) : 0;
+export const stalenessOf = (run: RunResult): number =>
+  run.readBy === "snapshot" ? Number(harnessOptionOf(run, "staleness") ?? 0) : 0;
 
 const cannot = <Why extends string>(why: Why) => ({ applies: false, why });
 const missing = <Why extends string>(why: Why) => ({ applies: true, why });
