@@ -49,7 +49,7 @@ export class EtcdClients {
     const service = this.#service;
     await service.load([() => this.#write(), () => this.#read(), () => this.#holdLease()]);
     await service.within("requests fail", this.#awaitExpiry());
-    await service.within("a full store cannot be emptied", this.#fillAndEmpty());
+    await service.within("the store has not been filled and emptied", this.#fillAndEmpty());
     if (service.settings.timeout > minGenerations * service.settings.generation)
       await service.within("a write that was cut off is open", this.#outliveSession());
   }
