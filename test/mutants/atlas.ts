@@ -1,4 +1,5 @@
 /** Mutants of Atlas. */
+import { forgottenPromise } from "./epaxos-recovery.ts";
 import type { Mutant } from "./mutant.ts";
 
 const protocol = "atlas";
@@ -166,4 +167,5 @@ export const atlas: readonly Mutant[] = [
     limits: { readBy: "quorum" },
     schedule: { file: "test/protocols/atlas/commit.test.ts", test: "that spans two keys is ordered" },
   },
+  { id: "AT-12", protocol, ...forgottenPromise },
 ];

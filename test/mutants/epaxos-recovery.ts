@@ -6,6 +6,21 @@ const recovery = "protocols/epaxos/recovery.ts";
 const protocol = "epaxos";
 const order = ["agreement", "durable", "ledger", "converged", "linearizable", "invariants"] as const;
 
+/** The protocols that share the library's instances can all have this mistake. */
+export const forgottenPromise = {
+  what: "a promise to a recovery is not journaled",
+  edits: [
+    {
+      file: "src/sdk/kit/instances/state.ts",
+      find: '    this.#effects.persist({ type: "joined", leader, number, ballot });\n',
+      replace: "",
+    },
+  ],
+  caughtBy: order,
+  bound: 100,
+  limits: { mode: "short" },
+} as const;
+
 export const epaxosRecovery: readonly Mutant[] = [
   {
     id: "E-1",
@@ -200,4 +215,5 @@ export const epaxosRecovery: readonly Mutant[] = [
       test: "they finish it as it was committed, though replica 0 had voted for less, and replica 1 knows of more since",
     },
   },
+  { id: "E-32", protocol, ...forgottenPromise },
 ];

@@ -154,12 +154,12 @@ export const epaxos: readonly Mutant[] = [
     what: "phase 1 that recovery began again may take the fast path",
     edits: [{ file: "protocols/epaxos/proposal.ts", find: "thrifty: quorum !== noReplicas", replace: "thrifty: true" }],
     caughtBy: order,
-    bound: null,
+    bound: 100,
+    limits: { mode: "short" },
     schedule: {
       file: "test/protocols/epaxos/recovery.test.ts",
       test: "a repeated phase 1 never takes the fast path, even if the replies are equal",
     },
-    why: "two recoveries of one instance, the first of which commits and is not heard",
   },
   {
     id: "E-9e",

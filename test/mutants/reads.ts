@@ -142,4 +142,11 @@ export const mutants: readonly Mutant[] = [
     },
     why: "a quorum must get the hint, elect a leader and write, while the old leader hears nothing of it",
   },
+  {
+    id: "RD-12",
+    what: "a restarted replica numbers its reads from the start again, so a late reply to an old read releases a new one",
+    edits: [edit("src/cluster/engine/pending-reads.ts", "readCounters + firstCounterOf(settings)", "readCounters")],
+    ...of("index", null, 100),
+    limits: { mode: "short" },
+  },
 ];

@@ -1,4 +1,5 @@
 /** Mutants of Tempo. */
+import { forgottenPromise } from "./epaxos-recovery.ts";
 import type { Mutant } from "./mutant.ts";
 
 const protocol = "tempo";
@@ -255,4 +256,5 @@ export const tempo: readonly Mutant[] = [
     bound: null,
     schedule: scheduleIn("stability", "a replica's promises are still attached to its open commands"),
   },
+  { id: "TE-23", protocol, ...forgottenPromise },
 ];

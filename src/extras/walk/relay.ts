@@ -3,11 +3,10 @@
  * minority begins a command and vanishes. Then one bare majority after the other takes over what it finds, and is
  * usually interrupted in some phase. Finally the messages that are still in flight arrive in reverse order.
  */
-import { conflicts, noop, type Command } from "../../sdk/core/command.ts";
-import { Footprint } from "../../sdk/core/footprint.ts";
 import { majorityOf, membersOf, type ReplicaId } from "../../sdk/core/ids.ts";
 import type { FaultKind } from "../../sdk/core/protocol.ts";
 import { shuffled, type Random } from "../../sdk/core/random.ts";
+import { Rivals } from "./rivals.ts";
 import { deliver, timeout, typeOf } from "./rounds.ts";
 import type { Step } from "./step.ts";
 import type { Flight, Walk } from "./walk.ts";
@@ -22,14 +21,14 @@ export class Relay {
   readonly #random: Random;
   readonly #mayOvertake: boolean;
   readonly #mayHurry: boolean;
-  /** The keys of the first request, with which the later ones should conflict. */
-  #contended: Command | null = null;
+  readonly #rivals: Rivals;
   /** The messages of the replica that was interrupted last are held back. */
   #unheard: ReplicaId | null = null;
 
   constructor(walk: Walk, random: Random, excludes: readonly FaultKind[]) {
     this.#walk = walk;
     this.#random = random;
+    this.#rivals = new Rivals(walk, random);
     this.#mayOvertake = !excludes.includes("reorder");
     this.#mayHurry = !excludes.includes("clock");
   }
@@ -41,7 +40,7 @@ export class Relay {
     const away = members.slice(present.length);
     yield* this.#leg(members, 0);
     for (const replica of away) {
-      yield* this.#request(replica);
+      yield* this.#rivals.request(replica);
       // Usually only the last of them lives long enough to retry.
       const asksAgain = (replica === away.at(-1)) === random.below(8) > 0;
       yield* this.#leg([replica], asksAgain ? 2 : 0);
@@ -59,23 +58,6 @@ export class Relay {
     }
     yield* this.#leg(present, 2 * members.length);
     if (this.#mayOvertake) yield* deliver(this.#walk, this.#walk.flights.toReversed(), members);
-  }
-
-  /** Sends the request of a client whose operation conflicts with the first one, or else that of any idle client. */
-  *#request(replica: ReplicaId): Generator<Step> {
-    const { clients } = this.#walk;
-    const idle = shuffled([...clients.keys()], this.#random).filter((client) => !clients[client]!.busy);
-    const isRival = (command: Command): boolean => conflicts(command, this.#contended ?? command);
-    const client = idle.find((each) => isRival(this.#commandOf(each))) ?? idle[0];
-    if (client === undefined) return;
-    this.#contended ??= this.#commandOf(client);
-    yield { type: "request", client, replica };
-  }
-
-  #commandOf(client: number): Command {
-    const footprint = new Footprint();
-    footprint.add(this.#walk.load.peek(client));
-    return { ...noop, ...footprint.take() };
   }
 
   /**

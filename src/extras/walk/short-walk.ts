@@ -5,12 +5,18 @@
  */
 import type { ReplicaId } from "../../sdk/core/ids.ts";
 import type { Random } from "../../sdk/core/random.ts";
-import { requestOf } from "./rounds.ts";
+import { indexOnLink, requestOf } from "./rounds.ts";
 import type { Step } from "./step.ts";
 import type { Flight, Walk } from "./walk.ts";
 
 /** See `Flight.heldIn`. */
 export const [fresh, never] = [0, Infinity];
+
+/** This share of the restarts reads a compacted journal, which is written by other code. */
+const compacted = 0.5;
+
+/** An exchange needs a limit, because some protocols always have a message in flight. */
+const maxStepsPerReplica = 20;
 
 export abstract class ShortWalk {
   readonly walk: Walk;
@@ -26,6 +32,25 @@ export abstract class ShortWalk {
 
   request(replica: ReplicaId): Step {
     return requestOf(this.walk, this.random, this.#requests++ % this.walk.clients.length, replica);
+  }
+
+  /** Delivers such messages, oldest first, until none is left. All disks sync in between. */
+  protected *arrivals(arrives: (flight: Flight) => boolean): Generator<Step> {
+    const { walk } = this;
+    for (let left = maxStepsPerReplica * walk.nodes.length; left > 0; left--) {
+      for (const { id, unsynced } of walk.nodes)
+        if (unsynced > 0) yield { type: "sync", replica: id, records: unsynced };
+      const flight = walk.flights.find((each) => each.heldIn !== never && arrives(each));
+      if (flight === undefined) return;
+      const step = { type: "message", from: flight.from, to: flight.to, place: indexOnLink(walk, flight) } as const;
+      yield this.insteadOf(step) ?? step;
+    }
+  }
+
+  /** The replica loses its memory, its unsynced records and the messages to it. */
+  protected *restart(replica: ReplicaId): Generator<Step> {
+    yield { type: "crash", replica, records: 0 };
+    yield { type: "restart", replica, compacts: this.is(compacted) };
   }
 
   /** Only a `run` step delivers what clients and agents send by themselves, as with partitions. */

@@ -120,6 +120,8 @@ export class Walk {
   decisions = 0;
   /** The time of the latest of those decisions. */
   decidedAt: Micros = -Infinity;
+  /** The positions that the first group has decided, in any order. */
+  readonly positions = new Set<number>();
   /** The messages that have arrived although they had arrived before. */
   duplicates = 0;
   #highestPosition = -1;
@@ -258,6 +260,7 @@ export class Walk {
   }
 
   decided(position: number): void {
+    this.positions.add(position);
     if (position <= this.#highestPosition) return;
     this.#highestPosition = position;
     this.decisions++;
