@@ -107,7 +107,11 @@ export abstract class Contest extends ShortWalk {
   }
 
   /** Draws one of the messages of that age between these replicas. With null, it may be from any replica. */
-  protected pick(age: number, senders: readonly ReplicaId[] | null, receivers: readonly ReplicaId[]): Flight | undefined {
+  protected pick(
+    age: number,
+    senders: readonly ReplicaId[] | null,
+    receivers: readonly ReplicaId[],
+  ): Flight | undefined {
     const found = this.walk.flights.filter(
       ({ heldIn, from, to }) => heldIn === age && receivers.includes(to) && senders?.includes(from) !== false,
     );

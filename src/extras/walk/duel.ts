@@ -19,19 +19,19 @@ const chance = {
   /** The idle cluster times out, which shows the messages of its failure detector. Not every walk does so, because it may also start ballots. */
   idleTimeouts: 0.7,
   /** The proposal is lost, so that the owner must repeat or recover it. */
-  lostProposal: 0.5,
+  lostProposal: 0.7,
   /** The other replica has a conflicting request, so that it recovers other dependencies than the owner has collected. */
-  conflict: 0.7,
-  /** A turn ends at a phase that the walk has not had before. */
-  endsAtNewPhase: 0.7,
-  /** It ends less often at a phase that the owner has had too, so that it gets as far as those of a recovery. */
-  endsAtKnownPhase: 0.4,
+  conflict: 0.8,
+  /** That request is decided first, so that the phase which is interrupted belongs to the recovery. */
+  conflictFirst: 0.85,
+  /** A replica is interrupted in the phase that it has reached. The first phase matters most, because it has the promises. */
+  interrupted: 0.8,
   /** The owner goes on first. Its ballot is usually the lower one, which the voters have promised to refuse. */
   ownerFirst: 0.85,
 };
 
 /** A failure detector may need many timeouts before a recovery begins. Repeating a lost message takes fewer. */
-const timeouts = { idle: 2, toBegin: 6, toGoOn: 2 };
+const timeouts = { idle: 2, toBegin: 8, toGoOn: 2 };
 
 /** A quorum, whose first replica acts. */
 type Side = readonly [ReplicaId, ...ReplicaId[]];
@@ -41,8 +41,6 @@ export class Duel extends ShortWalk {
   readonly #rivals = new Rivals(this.walk, this.random);
   /** The types of message that the cluster sends without any request. They belong to no phase. */
   readonly #routine = new Set<number>();
-  /** The types of all other replies so far. */
-  readonly #phases = new Set<number>();
 
   *steps(): Generator<Step> {
     const [owner, other] = this.#sides();
@@ -51,7 +49,10 @@ export class Duel extends ShortWalk {
     yield* this.#rivals.request(owner[0]);
     if (this.is(chance.lostProposal)) this.#loseSince(sent);
     yield* this.#untilDecision(this.#begin(owner));
-    if (this.is(chance.conflict)) yield* this.#rivals.request(other[0]);
+    if (this.is(chance.conflict)) {
+      yield* this.#rivals.request(other[0]);
+      if (this.is(chance.conflictFirst)) yield* this.#untilDecision(this.#goOn(other));
+    }
     yield* this.#begin(other);
     for (const voter of owner.slice(1)) if (other.includes(voter)) yield* this.restart(voter);
     const [first, second] = this.is(chance.ownerFirst) ? [owner, other] : [other, owner];
@@ -76,7 +77,7 @@ export class Duel extends ShortWalk {
     }
   }
 
-  /** Once the turn has reached its last phase, the remaining voters still get the actor's messages, but it hears nothing more. */
+  /** Once the actor is interrupted, the remaining voters still get its messages, but it hears nothing more. */
   *#begin(side: Side): Generator<Step> {
     const [actor] = side;
     const passed = new Set(this.#routine);
@@ -88,9 +89,8 @@ export class Duel extends ShortWalk {
         for (const reply of this.sentSince(sent)) {
           const type = typeOf(reply);
           if (reply.to !== actor || passed.has(type)) continue;
-          isDeaf ||= this.is(this.#phases.has(type) ? chance.endsAtKnownPhase : chance.endsAtNewPhase);
+          isDeaf ||= this.is(chance.interrupted);
           passed.add(type);
-          this.#phases.add(type);
         }
       }
       if (isDeaf || left === 0) return;

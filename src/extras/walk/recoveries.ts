@@ -28,7 +28,12 @@ const timeouts = 4;
 
 export class Recoveries extends Contest {
   *steps(): Generator<Step> {
-    this.rates = { ...calm, otherPeer: this.is(chance.changesPeers) ? otherPeer : 0, withoutDecider: 1, unannounced: 1 };
+    this.rates = {
+      ...calm,
+      otherPeer: this.is(chance.changesPeers) ? otherPeer : 0,
+      withoutDecider: 1,
+      unannounced: 1,
+    };
     for (const writes of turns) {
       const isFirst = this.actor === null;
       const reach = this.reach(this.actor);

@@ -1,0 +1,18 @@
+/** Each mistake here needs one of the rules in duel.ts, recoveries.ts or lives.ts. With a weaker rule it is found late or never. */
+import { expect, test } from "vitest";
+import { mutants } from "../../mutants/catalog.ts";
+import { checksOf, search } from "../../mutants/hunt.ts";
+
+test.each([
+  ["E-32", 2],
+  ["AT-12", 2],
+  ["TE-23", 2],
+  ["E-9c", 2],
+  ["RD-12", 2],
+  ["SN-3", 2],
+])("the short walks find %s within %i seeds, without options that aim at it", async (id, seeds) => {
+  const mutant = mutants.find((each) => each.id === id);
+  const found = await search({ ...mutant, set: {}, limits: { mode: "short" } }, 1, seeds);
+  expect(found).not.toBeNull();
+  expect(mutant.caughtBy).toEqual(expect.arrayContaining(checksOf(found)));
+});
