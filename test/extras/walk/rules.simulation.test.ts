@@ -1,4 +1,5 @@
 /** Each mistake here needs one of the rules in duel.ts, recoveries.ts or lives.ts. With a weaker rule it is found late or never. */
+// @module-tag simulation
 import { expect, test } from "vitest";
 import { mutants } from "../../mutants/catalog.ts";
 import { checksOf, search } from "../../mutants/hunt.ts";
