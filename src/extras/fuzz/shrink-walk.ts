@@ -61,6 +61,8 @@ const longestStretch = 8;
 
 /** A shrunk walk with more steps is hard to follow. Looking for another one takes a few seconds. */
 const [readableSteps, searchPasses, rivals] = [25, 6, 4];
+/** That search also ends after so many steps. A protocol with long walks would take much longer, and rarely has a short failure. */
+const searchSteps = 100_000;
 
 /**
  * Shrinks the failure of a seed. No step of a long one may be removable, because each fixes the ballots and positions of the next.
@@ -75,13 +77,15 @@ export const shortestFailure = (
 ): Failing => {
   let best = shrinkWalk(subject, given, finding, onAttempt);
   if (given.short !== true || best.walk.steps.length <= readableSteps) return best;
-  const others = walksOf(subject, given.seed, limits, onAttempt, searchPasses)
-    .filter(({ walk, findings }) => walk!.nth !== given.nth && findings[0]?.kind === finding.kind)
-    .take(rivals);
-  for (const { walk, findings } of others) {
-    const other = shrinkWalk(subject, walk!, findings[0]!, onAttempt);
-    if (other.walk.steps.length < best.walk.steps.length) best = other;
-    if (best.walk.steps.length <= readableSteps) break;
+  let [stepsLeft, rivalsLeft] = [searchSteps, rivals];
+  for (const { walk, findings } of walksOf(subject, given.seed, limits, onAttempt, searchPasses)) {
+    if (walk!.nth !== given.nth && findings[0]?.kind === finding.kind) {
+      const other = shrinkWalk(subject, walk!, findings[0], onAttempt);
+      if (other.walk.steps.length < best.walk.steps.length) best = other;
+      if (best.walk.steps.length <= readableSteps || --rivalsLeft === 0) break;
+    }
+    stepsLeft -= walk!.steps.length;
+    if (stepsLeft <= 0) break;
   }
   return best;
 };

@@ -62,6 +62,8 @@ export interface Listener {
   readonly onRemark: (remark: string) => void;
   /** A run or a walk begins. */
   readonly onRun: () => void;
+  /** A search has found a failure, and begins to make it small. */
+  readonly onShrink: () => void;
   /** A replica has installed the snapshot of another. */
   readonly onInstall: () => void;
 }

@@ -354,6 +354,7 @@ const searches = (
       if (remark !== undefined)
         onRemark(remark === noOpRemark ? remark.detail : `seed ${seed}, ${remark.kind}: ${remark.detail}`);
       if (first !== undefined) {
+        listener.onShrink();
         const { finding, limits: smallest } = await shrink(draw, limits, first, attemptsAt(subject, first, onRun));
         throw failure(name, seed, finding, smallest);
       }

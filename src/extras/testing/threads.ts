@@ -5,6 +5,7 @@ import { inThreads } from "../../hosts/runtime/threads/pool.ts";
 import { UsageError } from "../../sdk/core/errors.ts";
 import { namesHarness, uncaughtInPlugin } from "../../sdk/core/thrown.ts";
 import { runWithWatchdog } from "../fuzz/watchdog.ts";
+import { needTurn, newBrake } from "./brake.ts";
 import { failureText, type SuiteCase } from "./case.ts";
 import { replayOfCase, type Suite, type SuiteRequest } from "./cases.ts";
 import type { Turn } from "./order.ts";
@@ -27,10 +28,11 @@ export async function* verdictsInThreads(
   const results = new Map(turns.map((turn) => [turn, Promise.withResolvers<() => Promise<TurnResult>>()]));
   const waiting = turns.values();
   const failed = new Set<SuiteCase>();
+  const brake = newBrake();
   const end = new AbortController();
 
   const run = async (pool: Piscina, turn: Turn): Promise<TurnResult> => {
-    const task: TurnTask = { request, index: indexes.get(turn)! };
+    const task: TurnTask = { request, index: indexes.get(turn)!, brake };
     const outcome = await runWithWatchdog<TaskResult>(pool, task, timeout, end.signal);
     if (!("result" in outcome)) {
       const { name, seeds } = turn.of;
@@ -68,7 +70,10 @@ export async function* verdictsInThreads(
   };
 
   const working = inThreads({ tasks: turns.length }, work);
-  const resultOf = async (turn: Turn): Promise<TurnResult> => (await results.get(turn)!.promise)();
+  const resultOf = async (turn: Turn): Promise<TurnResult> => {
+    needTurn(brake, indexes.get(turn)!);
+    return (await results.get(turn)!.promise)();
+  };
   try {
     yield* verdictsOf(turns, resultOf, suite.sendsSnapshots && turns.length === suite.turns.length);
   } finally {

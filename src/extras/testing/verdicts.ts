@@ -16,11 +16,13 @@ export class TurnRunner implements Listener {
   #remarks: string[] = [];
   #hasInstalled = false;
   readonly onRun: () => void;
+  readonly onShrink: () => void;
   readonly onRemark = (remark: string): void => void this.#remarks.push(remark);
   readonly onInstall = (): void => void (this.#hasInstalled = true);
 
-  constructor(onRun = (): void => {}) {
+  constructor(onRun = (): void => {}, onShrink = (): void => {}) {
     this.onRun = onRun;
+    this.onShrink = onShrink;
   }
 
   async run({ of, first, last }: Turn): Promise<TurnResult> {
