@@ -108,7 +108,7 @@ function winnersIn(result: ResultFile): string {
   const winners = standings(answersOf(result)[0]!.metric.measure, points).map(({ best, behind, doubt }) => {
     if (doubt !== null) throw new Error(`no winner: ${doubt.verdict}`);
     const names = best.map(({ name }) => name).sort();
-    return behind.length === 0 ? "a tie" : String(names) === leaders ? "the leaders" : list(names);
+    return behind.length === 0 ? "no winner" : String(names) === leaders ? "the leaders" : list(names);
   });
   const changes = points.flatMap((point, at) =>
     at + 1 < points.length && winners[at] !== winners[at + 1]
