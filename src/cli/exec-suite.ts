@@ -78,5 +78,5 @@ export const nodeSuite = async (
     for (let seed = 1; seed <= seeds; seed++)
       await check(name, drawnRun(seed, limits), `paxbench fuzz ${typed} --seed ${seed} --seeds 1`);
   };
-  return { turns: [...fixed, { name, run: drawn }].map(wholeOf), sendsSnapshots: false };
+  return { turns: [...fixed, { name, run: drawn }].map(wholeOf), awaitsInstall: false };
 };

@@ -111,5 +111,6 @@ test("snapshots that no case installs get a remark, unless only some cases run",
   );
   expect(await remarksOf(rare, "--set", "timeout=500")).toHaveLength(1);
   expect(await remarksOf(rare, "--only", "one replica")).toEqual([]);
-  expect(await remarksOf("raft")).toEqual([]);
+  const raft = new URL("../../protocols/raft/index.ts", import.meta.url).href;
+  expect(await remarksOf(written("often", `export { default } from "${raft}";`))).toEqual([]);
 });

@@ -64,8 +64,8 @@ export interface SuiteRequest {
 
 export interface Suite {
   readonly turns: readonly Turn[];
-  /** This is true if the protocol's replicas should install each other's snapshots in some run. */
-  readonly sendsSnapshots: boolean;
+  /** This is true for a plug-in whose replicas should install each other's snapshots in some run. */
+  readonly awaitsInstall: boolean;
 }
 
 export const usualSeeds = 50;
@@ -119,7 +119,7 @@ export const suiteOf = async (request: SuiteRequest, listener: Listener): Promis
     ...at(60, 60, linkPatternCases(tested, sizes, share, listener.onRemark)),
     ...searches(subject, seeds, { protocol, workload: "mixed", set: settingsOf(request) }, listener),
   ]);
-  return { turns, sendsSnapshots: snapshots && !registers };
+  return { turns, awaitsInstall: snapshots && !registers && subject.isPlugin === true };
 };
 
 const settingsOf = ({ options }: SuiteRequest): string[] =>

@@ -75,7 +75,7 @@ export async function* verdictsInThreads(
     return (await results.get(turn)!.promise)();
   };
   try {
-    yield* verdictsOf(turns, resultOf, suite.sendsSnapshots && turns.length === suite.turns.length);
+    yield* verdictsOf(turns, resultOf, suite.awaitsInstall && turns.length === suite.turns.length);
   } finally {
     end.abort();
     await working;
