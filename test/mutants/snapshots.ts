@@ -16,14 +16,13 @@ export const snapshots: readonly Mutant[] = [
         replace: "",
       },
     ],
-    set,
     caughtBy: order,
-    bound: null,
+    bound: 300,
+    limits: { mode: "short" },
     schedule: {
       file: "test/protocols/raft/snapshot.test.ts",
       test: "a snapshot keeps what is behind it in the log, and an older one changes nothing",
     },
-    why: "a replica gets a snapshot because it lacks much, and then has little behind it",
   },
   {
     id: "SN-2",

@@ -1,4 +1,4 @@
-/** Each mistake here needs one of the rules in duel.ts, recoveries.ts or lives.ts. With a weaker rule it is found late or never. */
+/** Each mistake here needs one kind of short walk: a duel, recoveries, lives, or one with snapshots. Without it, it is found late or never. */
 // @module-tag simulation
 import { expect, test } from "vitest";
 import { mutants } from "../../mutants/catalog.ts";
@@ -11,6 +11,7 @@ test.each([
   ["E-9c", 2],
   ["RD-12", 2],
   ["SN-3", 2],
+  ["SN-1", 15],
 ])("the short walks find %s within %i seeds, without options that aim at it", async (id, seeds) => {
   const mutant = mutants.find((each) => each.id === id);
   const found = await search({ ...mutant, set: {}, limits: { mode: "short" } }, 1, seeds);
