@@ -99,7 +99,8 @@ export class LinKvClients {
   addressed(name: string, body: Body): Endpoint | undefined {
     const caller = this.#byName.get(name);
     if (caller === undefined) return undefined;
-    const { in_reply_to: call, type, code } = body;
+    // Maelstrom's library for Go leaves out the code of a timeout, which is 0.
+    const { in_reply_to: call, type, code = 0 } = body;
     if (typeof call !== "number" || !(call >= 1 && call <= caller.calls))
       throw new Misbehaviour(`it replies to no request of ${name}; expected: "in_reply_to" with the request's msg_id`);
     if (call !== caller.calls || caller.open === null) return caller;
