@@ -117,6 +117,10 @@ class ConsulMember implements Connection {
     const response = await fetch(this.#api + path, request);
     const text = await response.text();
     if (response.ok) return JSON.parse(text) as T;
+    // A transaction is also rolled back if it lacks a permission, and only the text of its error says so.
+    const { Errors = [] } = response.status === 409 ? (JSON.parse(text) as { Errors?: { What: string }[] }) : {};
+    const denial = Errors.find(({ What }) => What.includes("Permission denied"));
+    if (denial) throw new UsageError(`${denial.What}; allow the anonymous token to write below paxbench/`);
     if (response.status === 404 || response.status === 409) return null;
     throw response.status === 403 || response.status === 413 ? new UsageError(text) : new Error(text);
   }
