@@ -115,7 +115,8 @@ const rowsOf = (file: string, text: string, delimiter: string, before: number): 
     return null;
   };
   try {
-    parse(text, { delimiter, relax_column_count: true, relax_quotes: true, skip_empty_lines: true, on_record: take });
+    const lenient = { ltrim: true, relax_column_count: true, relax_quotes: true, skip_empty_lines: true };
+    parse(text, { delimiter, ...lenient, on_record: take });
     return rows;
   } catch (error) {
     if (!(error instanceof CsvError)) throw error;

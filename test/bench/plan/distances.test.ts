@@ -131,6 +131,10 @@ test("a folder of ping files has the averages; one file alone is a row", () => {
   expect(() => readTopology(saved("39/40/43/0.8:b", "a.dat"))).toThrow(/the pings of one site; give a folder/);
 });
 
+test("a quoted name may follow a comma and a space", () => {
+  expect(readTopology(saved('"Paris, FR", "Austin, TX", 110')).sites).toEqual(["Paris, FR", "Austin, TX"]);
+});
+
 test.each([
   [",A,B\nA,0,40500\nB,40500,0", /as if they were in µs; put a unit such as/],
   [";A;B\nA;0;1,234\nB;1,234;0", /file:2: the comma of 1,234 may separate thousands or decimals/],
