@@ -2,13 +2,14 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { describe, expect, onTestFinished, test } from "vitest";
 import etcd from "../../protocols/external/etcd/index.ts";
+import { adviceFor } from "../../src/bench/result/warnings.ts";
 import { localMembers, untilReady } from "../../src/hosts/external/members.ts";
 import { startPrograms } from "../../src/hosts/external/programs.ts";
 import { folderWith } from "../support/saved.ts";
 import { run, runsOf, withFaults } from "./support.ts";
 import { Terminal } from "../support/terminal.ts";
 import { sampled } from "../support/wide.ts";
-import { expectMessage } from "../support/refusal.ts";
+import { expectMessage, expectRefusal, localPorts } from "../support/refusal.ts";
 
 const sound = { linearizable: true, converged: true };
 
@@ -75,6 +76,35 @@ describe("a shared cluster", () => {
     );
     expect(result).toMatchObject({ checks: sound, environment: { durability: "unknown" } });
     expect(result!.warnings.map(({ rule }) => rule)).toContain("remains");
+    expect(adviceFor("remains", result!)![1]).toContain("etcdctl compact");
+  });
+
+  test("is refused while it has the alarm of its quota, although it has space", async () => {
+    const { other, at } = await shared(1, `--quota-backend-bytes=${2 ** 20}`);
+    const put = () => other.ask("KV/Put", { key: Buffer.from("others/k"), value: Buffer.alloc(1_100_000) });
+    await expect(put()).rejects.toThrow("database space exceeded");
+    expectRefusal(await run(at), "etcdctl alarm disarm", localPorts);
+  });
+
+  test("is refused if an endpoint is a learner", async () => {
+    const { at } = await shared(1);
+    const [learner] = await localMembers(etcd.program!, { file: "etcd", version: "unknown" }, 1, folderWith());
+    const peer = learner!.args[learner!.args.indexOf("--listen-peer-urls") + 1];
+    const body = JSON.stringify({ peerURLs: [peer], isLearner: true });
+    const added = await fetch(`${at.split(" ").at(-1)}/v3/cluster/member/add`, { method: "POST", body });
+    const { members } = await added.json();
+    const cluster = members.map(({ name = "learner", peerURLs }) => `${name}=${peerURLs[0]}`).join(",");
+    const args = [
+      ...learner!.args,
+      "--name=learner",
+      `--initial-cluster=${cluster}`,
+      "--initial-cluster-state=existing",
+    ];
+    const programs = startPrograms([{ ...learner!, args }], () => {});
+    const own = etcd.connect(learner!.endpoint, "others/");
+    onTestFinished(() => (own.close(), programs.end()));
+    await expect.poll(() => own.rawStatus(), { timeout: 60_000 }).toHaveProperty("isLearner", true);
+    expectRefusal(await run(`${at},${learner!.endpoint}`), "learner", localPorts);
   });
 
   test("is refused beside another cluster, before anything is written", async () => {

@@ -18,6 +18,9 @@ interface Status {
   readonly leader?: string;
   readonly term?: string;
   readonly size?: string;
+  readonly isLearner?: boolean;
+  /** These include the alarms of all members, as in `memberID:1 alarm:NOSPACE`. */
+  readonly errors?: readonly string[];
   /** etcd reports this from version 3.6 on. */
   readonly quota?: string;
   /** This names the server if it is not etcd itself. */
@@ -27,6 +30,7 @@ interface Status {
 /** The most bytes that a request adds to a key: the run's prefix up to three times, and tags and lengths. */
 export const bytesAroundKey = 192;
 const defaultQuota = 2 * 2 ** 30;
+const freedBy = "etcdctl compact and etcdctl defrag";
 /** The time limit of calls that are not part of the load, in ms. */
 const callTimeout = 30_000;
 
@@ -89,9 +93,17 @@ export class EtcdMember implements Connection {
       size = 0,
       quota: reported,
       implementation,
+      isLearner,
+      errors = [],
     } = await this.rawStatus();
+    if (isLearner === true)
+      throw new UsageError("this member is a learner, which refuses writes; list only voting members");
+    if (errors.some((error) => error.includes("NOSPACE")))
+      throw new UsageError(
+        `etcd has exceeded its quota, and refuses writes; allowed after ${freedBy}, and then etcdctl alarm disarm`,
+      );
     const quota = (this.#quota ??= Number(reported) || (await this.#quotaInMetrics()));
-    const space = { used: Number(size), quota, freedBy: "etcdctl compact and etcdctl defrag" };
+    const space = { used: Number(size), quota, freedBy };
     // A negative quota means that there is none.
     return {
       version: implementation === undefined ? version : `${version} (${implementation})`,

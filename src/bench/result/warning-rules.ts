@@ -13,7 +13,7 @@ export type Advice = readonly [happened: string, remedy: string];
 export interface Rule<Observed = never> {
   /** Returns what was observed together with the rule's condition, or null if there is nothing to report. */
   readonly detail: (run: Observed) => string | null;
-  /** Returns the flags that would help, if only the plan knows them. The warning stores them for `advice`. */
+  /** Returns the flags or commands that would help, if only the run knows them. The warning stores them for `advice`. */
   readonly flags?: (run: Observed) => readonly string[];
   /** People read this first, in the terminal and on the page. */
   readonly advice?: Advice | ((run: RunResult) => Advice);
@@ -29,7 +29,7 @@ export interface Warning {
   readonly rule: WarningRule;
   /** What was observed, and the rule. */
   readonly detail: string;
-  /** The flags that would help. Only some rules have them, and older results do not. */
+  /** The flags or commands that would help. Only some rules have them, and older results do not. */
   readonly flags?: readonly string[];
 }
 

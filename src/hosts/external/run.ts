@@ -28,7 +28,7 @@ export const runExternal = async (
       ? new UsageError(`${error.message}. ${cluster.remains}`)
       : error;
   });
-  const { externalClient, remains, ownLeader } = cluster!;
+  const { externalClient, remains, freedBy, ownLeader } = cluster!;
   // The other checks need a view of the replicas' insides.
   const examined = examinedWhere(
     outcome.examined,
@@ -36,5 +36,5 @@ export const runExternal = async (
       (check === "converged" && system.digests !== undefined) || (check === "reads" && externalClient!.hasRevisions),
   );
   const errors = externalClient!.failures.summary("attempts ended in an error");
-  return { ...outcome, examined, messagesCounted: false, ownLeader, outside: { remains, errors } };
+  return { ...outcome, examined, messagesCounted: false, ownLeader, outside: { remains, freedBy, errors } };
 };

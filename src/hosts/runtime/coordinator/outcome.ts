@@ -112,7 +112,7 @@ export interface RunOutcome extends Evidence {
         })
     | null;
   /** For an external system, these describe what the run has left in it and the errors of its adapter. */
-  readonly outside?: Readonly<Record<"remains" | "errors", string | null>>;
+  readonly outside?: Readonly<Record<"remains" | "errors", string | null> & { freedBy?: string | undefined }>;
   /** The first leader of an external system whose leader paxbench cannot choose. */
   readonly ownLeader?: number | undefined;
   /** The scheduling policy of the processes that the run has started. */
