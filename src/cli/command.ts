@@ -4,6 +4,7 @@ import { Command as OclifCommand } from "@oclif/core/command";
 import { CLIError } from "@oclif/core/errors";
 import { concealed, withoutPasswords } from "../hosts/external/passwords.ts";
 import { UsageError } from "../sdk/core/errors.ts";
+import { parseBoolean } from "../sdk/core/spelling.ts";
 import { wrapped } from "./errors.ts";
 
 /** Declares an argument. By default oclif would read an omitted one from standard input, which may be that of a script. */
@@ -20,6 +21,20 @@ export const argumentsIn = (tokens: readonly { readonly type: string; readonly i
 export abstract class Command extends OclifCommand {
   /** Describes the required arguments for an error message, as in "two results". */
   static readonly needs: string = "";
+
+  /** oclif would give the value of a switch to an earlier flag, or take it for an argument. */
+  protected override init(): Promise<unknown> {
+    const flags: Readonly<Record<string, { type: string; allowNo?: boolean }>> = this.#flags;
+    const takesArguments = !this.ctor.strict || Object.keys(this.ctor.args).length > 0;
+    for (const [at, word] of this.argv.entries()) {
+      if (word === "--") break;
+      const [, name = "", value] = /^--([^=]+)(=)?/.exec(word) ?? [];
+      const isSwitch = flags[name]?.type === "boolean" || flags[name.replace(/^no-/, "")]?.allowNo === true;
+      const hasValue = value !== undefined || (!takesArguments && parseBoolean(this.argv[at + 1] ?? "") !== undefined);
+      if (isSwitch && hasValue) throw new CLIError(`--${name} takes no value; give it alone, or leave it out`);
+    }
+    return super.init();
+  }
 
   /** Writes to stderr even with `--json`. */
   override logToStderr(message: string): void {
