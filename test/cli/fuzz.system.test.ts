@@ -47,6 +47,9 @@ describe("paxbench fuzz", () => {
     expect(JSON.parse(kept.stdout).violations).toMatchObject([
       { seed: first.seed, kind: first.kind, detail: first.detail, replay: `paxbench fuzz --case ${first.case}` },
     ]);
+
+    const other = `fuzz --case ${first.case} -p other=./hearsay.mjs --set keys=3`;
+    expect(JSON.parse((await paxbench(`${other} --json`)).stdout).violations[0].replay).toBe(`paxbench ${other}`);
   });
 
   it.each(["time", "steps"])("shows the same of a file that an earlier version kept in the mode %s", async (mode) => {
@@ -60,6 +63,12 @@ describe("paxbench fuzz", () => {
     writeFileSync(join(folder, "other.json"), '{"schema": "x"}');
     expectRefusal(await paxbench("fuzz --case other.json"), "other.json:1:12");
     expectRefusal(await paxbench("fuzz"), "--protocol");
+  });
+
+  it.each([[[]], [[[0]]], [[[], [], []]]])("refuses a file with the round trips %j", async (rttMs) => {
+    const kept = JSON.parse(readFileSync(new URL("../fixtures/cases/hearsay-time.json", import.meta.url), "utf8"));
+    writeFileSync(join(folder, "near.json"), JSON.stringify({ ...kept, run: { ...kept.run, rttMs } }));
+    expectRefusal(await paxbench("fuzz --case near.json"), "run.rttMs");
   });
 
   it("says how many seeds it leaves alone once enough fail", async () => {

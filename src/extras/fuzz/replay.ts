@@ -38,3 +38,18 @@ export const replayOf = (
     words.push("--set run.transactions=on");
   return words.join(" ");
 };
+
+/** The flags are those that the user typed beside `--case`, which override the file. */
+export const replayOfCase = (
+  file: string,
+  {
+    protocol,
+    machine,
+    set,
+  }: Readonly<{ protocol: string | undefined; machine?: string | undefined; set: readonly string[] }>,
+): string => {
+  const words = [`paxbench fuzz --case ${quoted(file)}`];
+  if (protocol !== undefined) words.push(`-p ${quoted(protocol)}`);
+  if (machine !== undefined) words.push(`--machine ${quoted(machine)}`);
+  return [...words, ...set.map((setting) => `--set ${quoted(setting)}`)].join(" ");
+};

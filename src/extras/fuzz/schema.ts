@@ -142,6 +142,9 @@ export const timedCase = fields({
   sync: count,
   duration: count,
   course: z.record(z.string(), listOf(listOf(count))).optional(),
+}).refine(({ replicas, rttMs }) => [rttMs, ...rttMs].every(({ length }) => length === replicas), {
+  path: ["rttMs"],
+  message: "allowed: a row and a column for each replica",
 });
 
 export const walkCase = fields({
