@@ -1,7 +1,7 @@
 /** The entry point of the command line: dispatches to a command, and turns errors into messages and exit codes. */
-import { writeSync } from "node:fs";
 import { userInfo } from "node:os";
 import { withoutPasswords } from "../hosts/external/passwords.ts";
+import { writeToStderr } from "../hosts/plugins/worker-console.ts";
 import { UsageError } from "../sdk/core/errors.ts";
 import { namesHarness, uncaughtInPlugin } from "../sdk/core/thrown.ts";
 import { onNotice } from "../sdk/text/notices.ts";
@@ -59,9 +59,6 @@ function onUncaught(error: unknown): void {
   const stack = withoutPasswords((error instanceof Error ? error.stack : undefined) ?? String(error));
   const ours = namesHarness(stack);
   const line = `paxbench: ${oneLine(uncaughtInPlugin(stack))}`;
-  try {
-    writeSync(process.stderr.fd, `${ours ? stack : wrapped(line)}\n`);
-  } finally {
-    exit(ours ? defect : badUsage);
-  }
+  writeToStderr(Buffer.from(`${ours ? stack : wrapped(line)}\n`));
+  exit(ours ? defect : badUsage);
 }

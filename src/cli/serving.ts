@@ -1,8 +1,8 @@
 /** The life cycle of the processes `paxbench replica` and `paxbench load`. */
-import { writeSync } from "node:fs";
 import { UsageError } from "../sdk/core/errors.ts";
 import type { DiscoveryFlags } from "../bench/plan/discovery.ts";
 import { readNodeKeys } from "../bench/plan/key-files.ts";
+import { writeToStderr } from "../hosts/plugins/worker-console.ts";
 import { failedIo, startedByRun, type ClusterConfig } from "../hosts/runtime/processes/config.ts";
 import { reportError } from "./errors.ts";
 
@@ -29,7 +29,7 @@ export const serving = async (
   try {
     await serve((error) => {
       if (error instanceof UsageError) return stop(reportError(error));
-      writeSync(process.stderr.fd, `paxbench: stopped: ${error.message}\n`);
+      writeToStderr(Buffer.from(`paxbench: stopped: ${error.message}\n`));
       process.exit(failedIo);
     });
   } catch (error) {

@@ -7,11 +7,14 @@ import { viewOf } from "../../check/linearizability/witness-view.ts";
 import { isCut, sampledFrom, type RecordedHistory } from "../../check/recorded-history.ts";
 import type { TransactionModel } from "../../check/serializability/models.ts";
 import { readTransactions } from "../../check/serializability/reader.ts";
+import { redirectConsole } from "../../hosts/plugins/worker-console.ts";
 import { UsageError } from "../../sdk/core/errors.ts";
 import type { ReadKind } from "../../sdk/core/read-kind.ts";
 import { linesIn } from "../../sdk/history/records.ts";
 import type { PlannedTransactions } from "../plan/planned.ts";
 import type { CheckedHistory } from "./outcome.ts";
+
+redirectConsole();
 
 type Operations = Pick<RecordedHistory, "operations" | "failures" | "invoked">;
 

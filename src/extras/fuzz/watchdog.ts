@@ -3,6 +3,7 @@
  * exhausts the memory or ends its thread.
  */
 import { refusalIn } from "../../hosts/plugins/refusals.ts";
+import { waitedForStderr } from "../../hosts/plugins/worker-console.ts";
 import type { Piscina } from "piscina";
 import type { FuzzTaskResult } from "./task.ts";
 
@@ -24,11 +25,12 @@ export const runWithWatchdog = async <Result = FuzzTaskResult>(
 ): Promise<TaskOutcome<Result>> => {
   const begun = new Int32Array(new SharedArrayBuffer(8));
   const stuck = new AbortController();
-  let before = -1;
+  let [before, waited] = [-1, waitedForStderr()];
   const watch = setInterval(() => {
     const now = Atomics.load(begun, 0) + Atomics.load(begun, 1);
-    if (now === before) stuck.abort();
-    before = now;
+    // A protocol does not hang if it mostly waits for a reader of what it prints.
+    if (now === before && waitedForStderr() - waited < timeout / 2) stuck.abort();
+    [before, waited] = [now, waitedForStderr()];
   }, timeout);
   try {
     const result = (await pool.run(
