@@ -4,7 +4,7 @@ import type { CLIError } from "@oclif/core/errors";
 import { UsageError } from "../sdk/core/errors.ts";
 import { excerpt, onOneLine } from "../sdk/core/spelling.ts";
 import { outOfMemory } from "../sdk/core/thrown.ts";
-import { pathFaults } from "../sdk/text/path-faults.ts";
+import { diskFaults, pathFaults } from "../sdk/text/path-faults.ts";
 import { lines } from "../report/text.ts";
 import { summaries } from "./summaries.ts";
 
@@ -63,10 +63,7 @@ function isUsageError(error: unknown): error is Error {
 
 /** Recognizes errors such as a full disk, which are neither a bug nor bad input. */
 export function isRefusalToWrite(error: unknown): error is NodeJS.ErrnoException {
-  return (
-    error instanceof Error &&
-    ["ENOSPC", "EDQUOT", "EROFS", "EFBIG", "EIO"].includes((error as NodeJS.ErrnoException).code!)
-  );
+  return error instanceof Error && [...diskFaults, "EROFS"].includes((error as NodeJS.ErrnoException).code);
 }
 
 /** Messages repeat the user's input, and a path may be very long. */

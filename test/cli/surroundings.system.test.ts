@@ -1,7 +1,7 @@
 /** Commands on a full disk, with dead output, and under the signals of a terminal. */
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
@@ -9,8 +9,10 @@ import { setTimeout } from "node:timers/promises";
 import { afterAll, describe, expect, test } from "vitest";
 import { accidentOf } from "../../src/bench/result/accidents.ts";
 import type { ResultFile } from "../../src/bench/result/result.ts";
+import { freePorts } from "../../src/hosts/runtime/processes/ports.ts";
 import { until } from "../support/cluster.ts";
 import { launcher, waitingFor } from "../support/command.ts";
+import { hearsay } from "../support/hearsay.ts";
 import { runCommand } from "../support/terminal.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-surroundings-"));
@@ -26,6 +28,17 @@ const start = (words: string, before = "") => {
     ended: Promise.all([once(child, "close").then(([code]) => code as number), text(child.stderr)]),
   };
 };
+
+/** Returns what a line of the shell prints, in which `paxbench` is a function. */
+const inShell = (line: string): string =>
+  spawnSync(
+    "sh",
+    ["-c", `node=$0 main=$1; paxbench() { "$node" "$main" "$@"; }; ${line}`, process.execPath, launcher],
+    {
+      cwd: folder,
+      encoding: "utf8",
+    },
+  ).stdout;
 
 const accidentsIn = (out: string) =>
   (JSON.parse(readFileSync(join(folder, out, "result.json"), "utf8")) as ResultFile).runs.map(accidentOf);
@@ -130,7 +143,62 @@ test.each([
   expect(resumed.code).toBe(command === "sweep" ? 0 : 2);
 });
 
+test("a disk that has no room for the lock of a folder is no bad input", async () => {
+  const preload = preloading(
+    "inodes.cjs",
+    'require("fs").writeFileSync = () => { throw Object.assign(new Error("ENOSPC"), { code: "ENOSPC" }); };',
+  );
+  expect(await start("run -p raft --transport sim --out no-lock", preload).ended).toEqual([
+    74,
+    expect.stringMatching(/^paxbench: cannot write .*paxbench-lock: ENOSPC\n$/),
+  ]);
+});
+
 describe.skipIf(process.platform !== "linux")("a command", () => {
+  test.each([
+    "fuzz -p raft --seeds 1 --replicas 3 --partitions 1 --duration 2s --commands 1 --out no-fuzz",
+    "test -p raft --only 'two replicas' --out no-test",
+    "serve -p raft --listen 127.0.0.1:0 --data no-service",
+    "replica --cluster one.yaml --id 0",
+  ])("exits with 74 if no file can grow: %s", async (words) => {
+    const [port] = await freePorts(1);
+    writeFileSync(
+      join(folder, "one.yaml"),
+      `name: one\nprotocol: raft\ndurability: wal\ndata: no-journal\nreplicas: ["127.0.0.1:${port}"]\n`,
+    );
+    expect(inShell(`ulimit -f 0; paxbench ${words} 2>&1 >/dev/null; echo $?`)).toMatch(
+      /^paxbench: cannot write .*no-.*: EFBIG.*\n74\n$/,
+    );
+  });
+
+  test("exits with 74 if a page does not fit, and still gives its verdict", async () => {
+    writeFileSync(join(folder, "wrong.mjs"), hearsay);
+    symlinkSync("/dev/full", join(folder, "full.html"));
+    const { code, stdout } = await runCommand(
+      "fuzz -p ./wrong.mjs --seeds 1 --diagram full.html --json".split(" "),
+      folder,
+    );
+    expect([code, JSON.parse(stdout).violations.length]).toEqual([74, 1]);
+  });
+
+  test("waits for a slow reader of what a protocol prints, and takes that for no hang", () => {
+    writeFileSync(
+      join(folder, "talker.mjs"),
+      `import { isMainThread } from "node:worker_threads";
+      import raft from "${new URL("../../protocols/raft/index.ts", import.meta.url).href}";
+      let lines = isMainThread ? 0 : 100;
+      const create = (...all) => {
+        for (; lines > 0; lines--) console.log("x".repeat(9999));
+        return raft.create(...all);
+      };
+      export default { ...raft, name: "talker", create };`,
+    );
+    const fuzz =
+      "paxbench fuzz -p ./talker.mjs --seeds 1 --mode time --replicas 3 --partitions 1 --duration 2s --commands 1 --faults none --timeout 2s --out talk";
+    expect(inShell(`${fuzz} 2>&1 | (read first; sleep 7; grep -c '^x\\{9999\\}$')`)).toBe("99\n");
+    expect(JSON.parse(readFileSync(join(folder, "talk/fuzz.json"), "utf8")).violations).toEqual([]);
+  });
+
   test("exits with 74 if a full disk takes the quorum, and --resume repeats that run", async () => {
     const [code] = await start(
       `sweep ${journaled} --duration 1s --vary valueBytes=16000 --out full`,

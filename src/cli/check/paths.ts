@@ -8,6 +8,7 @@ import { millisecond } from "../../sdk/core/ids.ts";
 import { parseDuration } from "../../sdk/core/option.ts";
 import { parseWhole } from "../../sdk/core/spelling.ts";
 import type { Command } from "../command.ts";
+import { notWritten } from "../errors.ts";
 import { ProgressLine } from "../progress.ts";
 import { historiesAt, isOfRun, runsAt } from "./history-files.ts";
 import type { CheckResult, SequentialResult } from "./operations.ts";
@@ -62,7 +63,7 @@ export const checkPaths = async (
     if (failed.length > 0) {
       const { findingTitle } = await import("../../report/spacetime/finding.ts");
       command.log(`\nthe run failed these checks: ${failed.map(findingTitle).join(", ")}`);
-      process.exitCode = checkFailed;
+      if (process.exitCode !== notWritten) process.exitCode = checkFailed;
     }
     if (runs.length === 1) return result;
     histories.push({ file, ...result });

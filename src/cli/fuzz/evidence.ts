@@ -4,6 +4,7 @@ import { type KeptCase, caseText } from "../../extras/fuzz/case-file.ts";
 import type { FuzzOutcome } from "../../extras/fuzz/fuzz.ts";
 import type { Failure, Traced } from "../../extras/fuzz/task.ts";
 import { spacetimePage } from "../../report/spacetime/page.ts";
+import { replaceFile } from "../../sdk/text/replace-file.ts";
 import { quoted } from "../../sdk/text/shell.ts";
 import type { Command } from "../command.ts";
 import { writePage } from "../write-page.ts";
@@ -20,8 +21,8 @@ export const saveCase = (
   const [first] = failures;
   if (traced === null || first === undefined) return undefined;
   const file = join(folder, `${protocol}-${first.seed}.json`);
-  if (!writePage(command, "results", file, caseText(typed, { ...traced, findings: [first.finding] }, options)))
-    return undefined;
+  const text = caseText(typed, { ...traced, findings: [first.finding] }, options);
+  if (!writePage("results", file, text, replaceFile)) return undefined;
   command.log(`saved as a regression test: paxbench fuzz --case ${quoted(file)}`);
   return file;
 };
@@ -46,7 +47,7 @@ export const saveDiagram = (
     isMinimal: "walk" in kept && kept.walk.short === true,
   });
   const file = given ?? join(folder, `${protocol}-${seed}.html`);
-  if (!writePage(command, "--diagram", file, page)) return undefined;
+  if (!writePage("--diagram", file, page)) return undefined;
   command.log(`\ndiagram of seed ${seed}: ${file}`);
   return file;
 };

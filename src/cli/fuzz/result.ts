@@ -4,6 +4,7 @@ import { join } from "node:path";
 import type { Replayed } from "../../extras/fuzz/case-file.ts";
 import type { Tally } from "../../extras/fuzz/tally.ts";
 import type { Command } from "../command.ts";
+import { notWritten } from "../errors.ts";
 import { plural } from "../../sdk/core/lists.ts";
 import { table } from "../../report/terminal/table.ts";
 import { failure, prose } from "../../report/terminal/terminal.ts";
@@ -114,7 +115,8 @@ export const showFuzz = (
     );
   showCounts(command, result, verbose);
   if (violations.length === 0 && replayed === undefined && !isInList) command.log(prose(noProof));
-  process.exitCode = exitCodeOf(violations.length > 0, underWay !== null, result.undecided > 0);
+  if (process.exitCode !== notWritten)
+    process.exitCode = exitCodeOf(violations.length > 0, underWay !== null, result.undecided > 0);
 };
 
 /** Shows the first failure of each check. */
@@ -152,7 +154,7 @@ export const showFuzzList = (command: Command, { results }: FuzzResults, isInter
   else if (results.some(({ remarks }) => lacksEvidence(remarks)))
     command.log("! no violation found, but see the warnings above");
   else command.log(`${prose(noProof)}\n✓ no violation found in ${results.length} protocols`);
-  process.exitCode = exitCodeOf(failed.length > 0, isInterrupted, open.length > 0);
+  if (process.exitCode !== notWritten) process.exitCode = exitCodeOf(failed.length > 0, isInterrupted, open.length > 0);
 };
 
 const exitCodeOf = (hasFailed: boolean, isInterrupted: boolean, isUndecided: boolean): number =>

@@ -11,6 +11,7 @@ import type { Workload } from "../../sdk/core/workload.ts";
 import { readText } from "../../sdk/text/file.ts";
 import { ShortLines } from "../../sdk/text/long-lines.ts";
 import { notice } from "../../sdk/text/notices.ts";
+import { diskFaults } from "../../sdk/text/path-faults.ts";
 import { converted } from "./scratch-files.ts";
 
 type Values = Readonly<Record<string, unknown>>;
@@ -104,6 +105,7 @@ const streamed = (owner: string, file: string, conversion: Conversion<unknown>, 
     try {
       conversion.convert({ lines, options, maxRecord, notice: (text) => notice(`${file}: ${text}`) }, scratch);
     } catch (error) {
+      if (diskFaults.includes((error as NodeJS.ErrnoException | null)?.code)) throw error;
       const message = error instanceof Error ? error.message : String(error);
       const [prefix = "", line] = /^line (\d+): /.exec(message) ?? [];
       const cause = message.slice(prefix.length);

@@ -10,6 +10,7 @@ import { join } from "node:path";
 import { UsageError } from "../../sdk/core/errors.ts";
 import type { Scratch, ScratchFile } from "../../sdk/core/large-file.ts";
 import { mebibyte } from "../../sdk/core/option.ts";
+import { rethrowDiskFault } from "../../sdk/text/path-faults.ts";
 
 const variable = "PAXBENCH_SCRATCH_FILES";
 
@@ -107,8 +108,8 @@ const writing = <T>(write: () => T): T => {
     return write();
   } catch (error) {
     const { code = String(error) } = error as NodeJS.ErrnoException;
-    throw new UsageError(
-      `cannot write a temporary copy in ${tmpdir()} (${code}); set TMPDIR to a folder with free space`,
-    );
+    const [what, remedy] = [`a temporary copy in ${tmpdir()}`, "set TMPDIR to a folder with free space"];
+    rethrowDiskFault(Object.assign(new Error(`${code}; ${remedy}`), { code }), what);
+    throw new UsageError(`cannot write ${what} (${code}); ${remedy}`);
   }
 };

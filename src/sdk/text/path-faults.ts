@@ -12,3 +12,11 @@ export const causeOf = (error: unknown): string => {
   const { code = String(error) } = error as NodeJS.ErrnoException;
   return pathFaults[code] ?? code;
 };
+
+/** These codes mean that a disk is full or has failed, which is neither a bug nor bad input. */
+export const diskFaults: readonly unknown[] = ["ENOSPC", "EDQUOT", "EFBIG", "EIO"];
+
+/** Comes before an error is blamed on the user's path. Node names no file if the disk fills up after it was opened. */
+export const rethrowDiskFault = (error: unknown, path: string): void => {
+  if (diskFaults.includes((error as NodeJS.ErrnoException).code)) throw Object.assign(error as Error, { path });
+};

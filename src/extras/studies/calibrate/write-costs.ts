@@ -2,6 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { Document, isMap, visit } from "yaml";
 import { UsageError } from "../../../sdk/core/errors.ts";
+import { rethrowDiskFault } from "../../../sdk/text/path-faults.ts";
 import type { Environment } from "../../../bench/result/result.ts";
 import type { Calibrated } from "./calibration.ts";
 import { gapOf, type RatioComparison } from "./validation.ts";
@@ -14,7 +15,7 @@ export interface Provenance {
   readonly ratios: readonly RatioComparison[];
 }
 
-/** Throws a `UsageError` if the file exists or cannot be written. */
+/** Throws a `UsageError` if the file exists, or its path is at fault. */
 export const writeCosts = (path: string, { file, errors }: Calibrated, { ratios, ...how }: Provenance): void => {
   const gaps = ratios.map((each) => rounded(Math.abs(gapOf(each)))).sort((a, b) => a - b);
   const { judge: checker, ...others } = file;
@@ -39,6 +40,7 @@ export const writeCosts = (path: string, { file, errors }: Calibrated, { ratios,
   try {
     writeFileSync(path, document.toString({ lineWidth: 0 }), { flag: "wx" });
   } catch (error) {
+    rethrowDiskFault(error, `--out ${path}`);
     throw new UsageError(
       `--out ${path}: cannot be written (${(error as NodeJS.ErrnoException).code ?? String(error)}); name a new file`,
     );
