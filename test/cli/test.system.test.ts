@@ -86,7 +86,8 @@ test.each([
   const suite = await suiteOf(request, new TurnRunner());
   const turns = suite.turns.filter(({ of }) => of.name.startsWith("one replica"));
   expect(await Array.fromAsync(verdictsInThreads(request, suite, turns, timeout))).toEqual([
-    { name: "one replica", failure: expect.stringContaining(`\n  ${kind}: `), remarks: [] },
+    // The names of some cases depend on the seeds, so a replay without them would find no case.
+    { name: "one replica", failure: expect.stringMatching(`\n  ${kind}: .*\n  replay: .* --seeds 1$`), remarks: [] },
   ]);
 });
 
@@ -98,12 +99,14 @@ const remarksOf = async (...words) => {
 
 test("snapshots that no case installs get a remark, unless only some cases run", async () => {
   // Its compacted journal is the whole one. With --set, the suite does not insist that it shrinks.
+  // It installs only its own snapshot, when it starts.
   const rare = written(
     "rare",
     synod
       .replace("  create: (env", "  snapshots: true,\n$&")
       .replace(/^const synod = [^]*?=> \{$/m, "$& const kept = [];")
       .replaceAll(/effects\.persist\((.*)\);/g, "kept.push($1); $&")
+      .replace("start() {", "$& effects.install(effects.snapshot());")
       .replace(
         "restore(journal) {",
         "compacted: () => [...kept], restore(stored) { const journal = [...stored]; kept.push(...journal);",

@@ -53,8 +53,6 @@ export type Complaint = Finding | string;
 export interface Case {
   readonly name: string;
   readonly failures: () => Iterable<Complaint>;
-  /** This is true if its replay needs `--seeds`. */
-  readonly usesSeeds?: boolean;
 }
 
 /** Hears what the cases do besides passing or failing. */

@@ -125,10 +125,11 @@ export const suiteOf = async (request: SuiteRequest, listener: Listener): Promis
 const settingsOf = ({ options }: SuiteRequest): string[] =>
   Object.entries(options).map(([name, value]) => `${name}=${value}`);
 
-export const replayOfCase = (request: SuiteRequest, name: string, usesSeeds = false): string =>
+/** The names of some cases depend on the seeds. */
+export const replayOfCase = (request: SuiteRequest, name: string): string =>
   [
     `paxbench test -p ${quoted(request.protocol)} --only ${quoted(name)}`,
-    ...(usesSeeds ? [`--seeds ${request.seeds}`] : []),
+    ...(request.seeds === usualSeeds ? [] : [`--seeds ${request.seeds}`]),
     ...settingsOf(request).map((setting) => `--set ${quoted(setting)}`),
   ].join(" ");
 
@@ -147,10 +148,10 @@ const optionsOf = (
 /** Only the first failures are shown, because the rest are mostly of the same kind. */
 const shown = 5;
 
-const runnable = (request: SuiteRequest, { name, failures, usesSeeds }: Case): SuiteCase => ({
+const runnable = (request: SuiteRequest, { name, failures }: Case): SuiteCase => ({
   name,
   async run() {
-    const replay = replayOfCase(request, name, usesSeeds);
+    const replay = replayOfCase(request, name);
     let found: Complaint[];
     try {
       found = [...failures()];
@@ -279,7 +280,7 @@ const linkPatternCases = (
     else yield `liveness: although quorumSize is ${promised}, ${found(stopped, "stop service")}`;
   };
   const name = `link patterns that leave ${linked} of ${replicas} replicas fully linked, ${count}`;
-  return [{ name, failures, usesSeeds: share < 1 }];
+  return [{ name, failures }];
 };
 
 /** This makes the run include elections and retries, whose randomness must come from the seed too. */

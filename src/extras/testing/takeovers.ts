@@ -49,7 +49,7 @@ export const takeoverCases = (tested: Tested, sizes: readonly number[], share: n
     share,
   );
   const name = `a new leader that dies while it updates a follower, ${count} schedules`;
-  return [{ name, failures: () => firstFailing(runsOf(tested, some)), usesSeeds: share < 1 }];
+  return [{ name, failures: () => firstFailing(runsOf(tested, some)) }];
 };
 
 const restart: Fault = { type: "restart", replica: "all" };

@@ -35,12 +35,8 @@ export async function* verdictsInThreads(
     const task: TurnTask = { request, index: indexes.get(turn)!, brake };
     const outcome = await runWithWatchdog<TaskResult>(pool, task, timeout, end.signal);
     if (!("result" in outcome)) {
-      const { name, seeds } = turn.of;
-      const failure = failureText(
-        name,
-        [`${outcome.kind}: ${outcome.why}`],
-        replayOfCase(request, name, seeds !== undefined),
-      );
+      const { name } = turn.of;
+      const failure = failureText(name, [`${outcome.kind}: ${outcome.why}`], replayOfCase(request, name));
       // Most other cases would hang too, and each would wait for the time limit.
       return { failure, endsTest: true, remarks: [], hasInstalled: false };
     }
@@ -58,13 +54,7 @@ export async function* verdictsInThreads(
       const result = run(pool, turn);
       // In a function, an error counts only if the result is asked for.
       results.get(turn)!.resolve(() => result);
-      if (
-        await result.then(
-          ({ failure }) => failure !== null,
-          () => true,
-        )
-      )
-        failed.add(turn.of);
+      if ((await result.catch(() => null))?.failure !== null) failed.add(turn.of);
     }
     await pool.destroy();
   };
