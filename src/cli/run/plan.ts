@@ -1,5 +1,6 @@
 /** The second step of `paxbench run`: its flags become a plan, and bad input ends here. */
 import { withFittingDefaults, withNeededFlags, type RunFlags } from "../../bench/plan/flags.ts";
+import { refuseUnequalDisks } from "../../bench/plan/hosts.ts";
 import { planOf } from "../../bench/plan/plan.ts";
 import type { Plan } from "../../bench/plan/planned.ts";
 import { withUsualProtocols } from "../../bench/plan/protocols.ts";
@@ -7,7 +8,11 @@ import { UsageError } from "../../sdk/core/errors.ts";
 
 /** `given` names the flags that the user has typed, and `argv` has the words after the command's name. Throws a `UsageError`. */
 export async function planRun(flags: RunFlags, given: Set<string>, argv: readonly string[]): Promise<Plan> {
-  const planWith = (completed: RunFlags) => planOf(withFittingDefaults(completed, given), process.cwd());
+  const planWith = async (completed: RunFlags): Promise<Plan> => {
+    const planned = await planOf(withFittingDefaults(completed, given), process.cwd());
+    refuseUnequalDisks(planned, given);
+    return planned;
+  };
   let plan: Plan;
   try {
     plan = await withNeededFlags(withUsualProtocols(flags), given, planWith);

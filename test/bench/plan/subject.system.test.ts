@@ -5,8 +5,10 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest
 import { UsageError } from "paxbench";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import { runsOf } from "../../../src/bench/plan/planned.ts";
-import type { RunFlags } from "../../../src/bench/plan/flags.ts";
+import { runDefaults, type RunFlags } from "../../../src/bench/plan/flags.ts";
 import { replayOf } from "../../../src/bench/plan/replay.ts";
+import { planSweep } from "../../../src/bench/sweep/plan.ts";
+import { planRun } from "../../../src/cli/run/plan.ts";
 import { FakeEtcd, serve, type FakeMember } from "../../hosts/external/etcd/fake-etcd.ts";
 import { flagsOf } from "../../support/flags.ts";
 
@@ -67,6 +69,19 @@ describe("an external system in a plan", () => {
     ]);
     const all = await planFor({ protocol: ["all"] });
     expect([all.transport, all.protocols.some(({ external }) => external !== null)]).toEqual(["inproc", false]);
+  });
+
+  it.each([
+    [{ protocol: ["raft,etcd"] }, "fsync"],
+    [{ protocol: ["main,etcd"] }, "fsync"],
+    [{ protocol: ["raft,etcd"], durability: "none" }, "none"],
+    [{ protocol: ["etcd"] }, "none"],
+  ])("that syncs gives a run and a sweep with %j the durability %s", async (given, durability) => {
+    vi.stubEnv("PATH", join(folder, "3.4.30"));
+    const [flags, typed] = [{ ...runDefaults, set: [], ...given }, new Set(Object.keys(given))];
+    const { points } = await planSweep({ flags, typed, vary: ["clients=1,2"] }, folder);
+    const plans = [await planRun(flags, typed, []), ...points.map(({ plan }) => plan)];
+    expect(plans.map((plan) => plan.durability)).toEqual([durability, durability, durability]);
   });
 
   it("has as many replicas as there are endpoints; what those have on disk is not known", async () => {
