@@ -57,6 +57,8 @@ export abstract class EventReader<Client, Operation> {
   faults: FaultEvent[] = [];
   /** This is true once a file was EDN or one of Jepsen's logs. */
   isOfJepsen = false;
+  /** This is true once a record had one of Porcupine's formats. */
+  isOfPorcupine = false;
   protected readonly gaps: Gaps;
   /** Notes for the user about how the input was interpreted. */
   protected readonly remarks: Set<string>;
@@ -208,6 +210,7 @@ export abstract class EventReader<Client, Operation> {
   #takeOther(record: Scope): void {
     const translated = this.#isNemesis(record.fields) ? null : this.#porcupine.eventsOf(record);
     if (translated !== null) {
+      this.isOfPorcupine = true;
       this.#needsTimes ||= translated.length !== 1;
       for (const event of translated) this.#take(this.#eventOf(event), event.facts);
       return;

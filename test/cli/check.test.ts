@@ -46,16 +46,36 @@ test("with --initial, a counterexample has the values of the file, in the termin
   expect(witness.prefix.map(({ value }) => value)).toEqual([null, [0, 4], 0]);
 });
 
+const saved = (...records: object[]): string => {
+  writeFileSync(join(folder, "h.jsonl"), records.map((record) => JSON.stringify(record)).join("\n"));
+  return join(folder, "h.jsonl");
+};
+
 test.each([
-  ["--initial 0", [["read", "nil", "0"]]],
+  ["Jepsen", "0", true, () => inTurn(["read", "nil", "0"])],
   // The second read is a real violation, which only shows with the flag.
+  ["Jepsen", "0", false, () => inTurn(["read", "nil", "0"], ["read", "nil", "7"])],
   [
-    "--initial 0",
-    [
-      ["read", "nil", "0"],
-      ["read", "nil", "7"],
-    ],
+    "Porcupine",
+    '""',
+    true,
+    () => saved({ ClientId: 0, Input: { Op: "get", Key: "a" }, Call: 1, Output: { Value: "" }, Return: 2 }),
   ],
+])("a history of %s that reads %s before any write needs --initial", async (_, initial, isValid, write) => {
+  const file = write();
+  await expect(checked(file)).rejects.toThrow(`allowed with --initial ${initial} if`);
+  expect(process.exitCode).toBeUndefined();
+  expect((await checked(file, { initial })).linearizable !== false).toBe(isValid);
+  expect((await checked(file, { initial: "null" })).linearizable).toBe(false);
+});
+
+test("in our own format, a value that is read before any write is a violation", async () => {
+  const read = { process: 0, f: "read" };
+  const file = saved({ ...read, type: "invoke", value: null }, { ...read, type: "ok", value: 0 });
+  expect(await checked(file)).toMatchObject({ linearizable: false, hint: expect.stringContaining("--initial 0") });
+});
+
+test.each([
   [
     undefined,
     [

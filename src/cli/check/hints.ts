@@ -20,6 +20,7 @@ export interface Reading {
 const isOnLists = (operation: HistoryOperation): boolean =>
   operation.f === "txn" && operation.value.every(({ f }) => f === "read" || f === "append");
 
+/** Throws a `UsageError` if only the user can say whether there is a violation. */
 export function hintOn({ witness }: Pick<HistoryVerdict, "witness">, reading: Reading): string | null {
   const { request, reader, operations, check } = reading;
   const keys = new Set(witness?.keys);
@@ -42,7 +43,13 @@ export function hintOn({ witness }: Pick<HistoryVerdict, "witness">, reading: Re
   const initial = request.initial === undefined ? initialSeen(shown) : undefined;
   if (initial !== undefined && helps((some) => withInitial(some, initial))) {
     const text = JSON.stringify(initial);
-    return `${text} is seen before it is written. If an absent key reads as that, say so: --initial ${initial === "0" ? `'${text}'` : text}`;
+    const flag = `--initial ${initial === "0" ? `'${text}'` : text}`;
+    // Our own format says that an absent key reads as null. Other tools leave that to a model, which is not in the file.
+    if (reader.isOfJepsen || reader.isOfPorcupine)
+      throw new UsageError(
+        `${request.files[0]}: ${text} is seen before it is written; allowed with ${flag} if an absent key reads as that, or else with --initial null`,
+      );
+    return `${text} is seen before it is written. If an absent key reads as that, say so: ${flag}`;
   }
   const aboutNil = request.nil === undefined && reader.isOfJepsen ? nilHint(shown) : null;
   if (aboutNil !== null && helps(withoutNilReads)) return aboutNil;
