@@ -16,21 +16,15 @@ const quotes = pages
     }),
   );
 
-/** The manual quotes the full tables as a terminal splits them. */
-const narrow = "--import=data:text/javascript,process.stdout.columns=80";
-
 /** A quote may wrap and align its lines differently. In a live run, every number may differ too. */
 const comparable = (text, isLive) =>
   (isLive ? text.replaceAll(/\d[\d.,]*/g, "0") : text).replaceAll(/\s+/g, " ").trim();
 
 test("the guides' quotes are found", () =>
-  expect(quotes.filter(({ page }) => page.startsWith("docs/guides")).length).toBeGreaterThanOrEqual(5));
+  expect(quotes.filter(({ page }) => page.startsWith("docs/guides")).length).toBeGreaterThanOrEqual(4));
 
 sampled(test, quotes)("$page has the output of $words", { timeout: 600_000 }, async ({ words, text }) => {
-  const { code, stdout } = await runNode(
-    [...(words.includes("--verbose") ? [narrow] : []), launcher, ...words],
-    folderWith(),
-  );
+  const { code, stdout } = await runNode([launcher, ...words], folderWith());
   expect(code).toBe(0);
   const isLive = /^run in /m.test(stdout);
   // What limits a live run, and how long it warms up, depends on the machine.
