@@ -1,5 +1,6 @@
 /** Chooses the scales and ticks of the figures' numeric axes. */
-import { clientKeys, type RunResult } from "../../bench/result/result.ts";
+import { clientKeys } from "../../bench/result/client-keys.ts";
+import type { RunResult } from "../../bench/result/result.ts";
 import { isInPercent, isSync, titleOf, unitIn } from "../series/sweep-points.ts";
 import { timeNamed } from "../series/times.ts";
 
