@@ -1,4 +1,4 @@
-/** The result folders and shards of paxbench 0.4.0 open whole. */
+/** The result folders and shards of paxbench 0.4.0, and a sweep in the later format, open whole. */
 import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -33,11 +33,14 @@ it("the shards of a sweep are merged with all of their runs", async () => {
   expect(json(folder, "merged/result.json")).toMatchObject({ incomplete: false, runs: [a, b, c, d] });
 });
 
-it("a sweep that lacks a run is resumed, and keeps the other", async () => {
+it.each([
+  ["sweep-shards/1", "2.json"],
+  ["../formats/sweep-2", "1.json"],
+])("the sweep %s is resumed if it lacks a run, and keeps the other", async (name, lacking) => {
   const folder = folderWith();
-  cpSync(join(stored, "sweep-shards/1"), folder, { recursive: true });
+  cpSync(join(stored, name), folder, { recursive: true });
   const result = json(folder, "result.json");
-  rmSync(join(folder, "runs/2.json"));
+  rmSync(join(folder, "runs", lacking));
   writeFileSync(join(folder, "result.json"), JSON.stringify({ ...result, incomplete: true, runs: [result.runs[0]] }));
   expect(await runCommand(["sweep", "--resume", "."], folder)).toMatchObject({ code: 0 });
   expect(json(folder, "result.json").runs).toMatchObject([
