@@ -77,6 +77,8 @@ describe.each(Object.keys(commands))("%s", (release) => {
         // Releases also listed the crossings of an average of p99s.
         rowsOf(lines)
           .filter((row) => row.measure !== "p99 latency (mean of sites)")
+          // A single run of Atlas on one hot key is too uncertain to show a crossing.
+          .filter((row) => !(file.includes("crossings") && row.protocol.startsWith("Atlas") && row.to === "1"))
           .map(corrected),
         rowsOf(today.tables[file.replace("tables/runs.", "tables/measurements.")]),
       ];
