@@ -35,7 +35,7 @@ it("the shards of a sweep are merged with all of their runs", async () => {
 
 it.each([
   ["sweep-shards/1", "2.json"],
-  ["../formats/sweep-2", "1.json"],
+  ["../2.0.0/sweep", "1.json"],
 ])("the sweep %s is resumed if it lacks a run, and keeps the other", async (name, lacking) => {
   const folder = folderWith();
   cpSync(join(stored, name), folder, { recursive: true });
