@@ -55,7 +55,7 @@ import { simulateProtocol, traceOf, type TestRun } from "./simulation.ts";
 import { takeoverCases } from "./takeovers.ts";
 import { conformanceRunsFor } from "./conformance-runs.ts";
 
-/** What the user has asked for. It is plain data, so that each thread can build the same suite. */
+/** These are the settings of a test. They are plain data, so that each thread can build the same suite. */
 export interface SuiteRequest {
   readonly protocol: string;
   readonly options: Readonly<Record<string, string>>;
