@@ -1,5 +1,5 @@
 /** Turns the content of a cluster file into a configuration. A run that describes its own cluster needs no parser for that. */
-import { createSecretKey } from "node:crypto";
+import { createSecretKey, type KeyObject } from "node:crypto";
 import { dirname, resolve } from "node:path";
 import { capabilitiesOf } from "../../sdk/core/capabilities.ts";
 import { UsageError } from "../../sdk/core/errors.ts";
@@ -90,7 +90,7 @@ export const configOf = async (given: Given, file: string, discovers = false): P
     ...(insecure && { insecure }),
     ...(given.keys !== undefined && { keys: keysOf(file, name, given.keys, nodes) }),
     secure: tls === undefined ? null : new Certificates(tls, file),
-    ...(given.secret !== undefined && { secret: createSecretKey(textOf(file, "secret", given.secret), "utf8") }),
+    ...(given.secret !== undefined && { secret: secretOf(file, given.secret) }),
   };
   const shared = withFormerOptions(config);
   return asJournaled({ ...config, fingerprint: fingerprintOf(version, protocol.name, shared.protocolOptions, shared) });
@@ -229,6 +229,15 @@ class Certificates implements Secure {
     return {};
   }
 }
+
+const shortestSecret = 16;
+
+const secretOf = (file: string, path: string): KeyObject => {
+  const text = textOf(file, "secret", path).trim();
+  if (text.length < shortestSecret)
+    throw new UsageError(`${file}: secret: ${path} is too short; allowed: ${shortestSecret} or more characters`);
+  return createSecretKey(text, "utf8");
+};
 
 const textOf = (file: string, name: string, path: string): string => {
   const resolved = resolve(dirname(file), path);

@@ -39,10 +39,18 @@ describe("a cluster file", () => {
   });
 
   it("gives neither its private key nor its secret to the JSON of a stored plan", async () => {
-    writeFileSync(join(folder, "secret"), "open sesame");
+    writeFileSync(join(folder, "secret"), "open sesame, open up\r\n");
     const config = await read(changed({}, tls, "secret: secret"));
-    expect([config.secure.key, String(config.secret.export())]).toEqual([expect.stringMatching(/KEY/), "open sesame"]);
+    expect([config.secure.key, String(config.secret.export())]).toEqual([
+      expect.stringMatching(/KEY/),
+      "open sesame, open up",
+    ]);
     expect(JSON.parse(JSON.stringify(config))).toEqual(expect.objectContaining({ secure: {}, secret: {} }));
+  });
+
+  it.each(["", "\n", "open sesame"])("refuses the secret %j, which anybody could guess", async (text) => {
+    writeFileSync(join(folder, "secret"), text);
+    await expect(read(changed({}, "secret: secret"))).rejects.toThrow("secret is too short; allowed: 16 or more");
   });
 
   it("may name its leader by the site of a member", async () => {
