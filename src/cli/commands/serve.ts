@@ -64,7 +64,7 @@ export default class Serve extends Command {
     ...discoveryFlags,
     ...inGroup("API", {
       "read-by": Flags.string({
-        ...byDefault("log, or the protocol's own"),
+        ...byDefault("log"),
         helpValue: "log|index|lease|quorum",
         description: "how linearizable reads are served: through the log, by ReadIndex, under a lease, or by a quorum",
       }),

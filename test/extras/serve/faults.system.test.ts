@@ -9,7 +9,7 @@ import { sampled } from "../../support/wide.ts";
 const services = [
   ["raft", ["--spares", "0", "--read-by", "index", "--set", "electionTimeout=400"]],
   ["epaxos", ["--set", "retry=300"]],
-  ["craq", []],
+  ["craq", ["--read-by", "lease"]],
 ] as const;
 
 sampled(test, services)(
