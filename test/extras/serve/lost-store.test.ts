@@ -25,6 +25,7 @@ const gatewayOf = (latest, etcd = null) => {
   reportLosses(ranges, etcd, env, (line) => lines.push(line));
   return {
     lines,
+    ranges,
     timeOut: timeout.resolve,
     /** Reads range 0 three times at once, as concurrent clients do. */
     read: async (...cursors) => {
@@ -51,10 +52,13 @@ test.each([
   ["5.0 0.0 5.0 0.0", 2],
   ["5.7 0.0 5.7 6.7", 1],
 ])("a quorum that answers with the cursors %s has lost %i stores", async (cursors, losses) => {
-  const { lines, read } = gatewayOf([empty]);
+  const { lines, ranges, read } = gatewayOf([empty]);
+  let events = 0;
+  ranges[0].on("replaced", () => events++);
   for (const [revision, store] of cursors.split(" ").map((word) => word.split(".").map(Number)))
     await read({ revision, store });
-  expect(lines).toHaveLength(losses);
+  // Each event ends all subscriptions, so the reads that were under way must not repeat it.
+  expect([lines.length, events]).toEqual([losses, losses]);
 });
 
 test("a single replica neither shows a loss nor undoes one", async () => {
