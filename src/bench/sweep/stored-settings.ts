@@ -48,7 +48,7 @@ const settingsMeaning = (setting: string, { protocols, workload, cluster }: Plan
   const missed = (use: StoredUse): boolean => has(use) && use.overridden?.includes(name) === true;
   if (shared.includes(name) && ownerOf(name, cluster === null ? [...protocols, workload] : [workload]))
     return [setting, `${harnessName}.${setting}`];
-  // A workload has no qualified names, so only those of the protocols can leave it out.
+  // The plain name would reach the workload, so each protocol gets the setting under its own name.
   if (missed(workload))
     return protocols.filter((use) => has(use) && !missed(use)).map((use) => `${use.name}.${setting}`);
   return [setting, ...protocols.filter(missed).map((use) => `${use.name}.${name}=${use.options[name]}`)];
