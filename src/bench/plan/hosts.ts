@@ -97,15 +97,6 @@ export const refuseFaults = (
   }
 };
 
-/** Protocols that keep their logs in memory would beat a system that syncs for that reason alone, so the user must ask for it. */
-export const refuseUnequalDisks = ({ protocols, durability }: Plan, given: ReadonlySet<string>): void => {
-  const system = protocols.find(({ external }) => external?.durability === "fsync");
-  if (system === undefined || durability !== "none" || given.has("durability") || !protocols.some(isProtocol)) return;
-  const flag = `--protocol ${system.spec}`;
-  const message = `${flag}: it syncs its writes, and the protocols beside it would not; allowed with --durability fsync, wal or none`;
-  throw new NeedsFlags(message, { durability: "fsync" }, flag);
-};
-
 /** A run stays live if it can. Beside a system that syncs its writes, a fair journal does so too. */
 const neededFor = (
   scenario: Scenario,

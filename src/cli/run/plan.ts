@@ -1,6 +1,6 @@
 /** The second step of `paxbench run`: its flags become a plan, and bad input ends here. */
 import { withFittingDefaults, withNeededFlags, type RunFlags } from "../../bench/plan/flags.ts";
-import { refuseUnequalDisks } from "../../bench/plan/hosts.ts";
+import { refuseUnequalTerms } from "../../bench/plan/equal-terms.ts";
 import { planOf } from "../../bench/plan/plan.ts";
 import type { Plan } from "../../bench/plan/planned.ts";
 import { withUsualProtocols } from "../../bench/plan/protocols.ts";
@@ -10,7 +10,7 @@ import { UsageError } from "../../sdk/core/errors.ts";
 export async function planRun(flags: RunFlags, given: Set<string>, argv: readonly string[]): Promise<Plan> {
   const planWith = async (completed: RunFlags): Promise<Plan> => {
     const planned = await planOf(withFittingDefaults(completed, given), process.cwd());
-    refuseUnequalDisks(planned, given);
+    await refuseUnequalTerms(planned, given);
     return planned;
   };
   let plan: Plan;

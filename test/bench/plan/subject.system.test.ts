@@ -84,6 +84,12 @@ describe("an external system in a plan", () => {
     expect(plans.map((plan) => plan.durability)).toEqual([durability, durability, durability]);
   });
 
+  it("that is already running lets the protocols beside it sync too", async () => {
+    const given = { protocol: ["raft,etcd"], endpoints: member.endpoint };
+    const plan = await planRun({ ...runDefaults, set: [], ...given }, new Set(Object.keys(given)), []);
+    expect(plan.durability).toBe("fsync");
+  });
+
   it("has as many replicas as there are endpoints; what those have on disk is not known", async () => {
     const endpoints = `${member.endpoint}/,${member.endpoint.replace("127.0.0.1", "localhost")}`;
     const plan = await planFor({ endpoints });
