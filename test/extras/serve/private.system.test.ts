@@ -15,7 +15,7 @@ test("only the owner's commands reach the replicas", async () => {
   const text = readFileSync(join(folder, "store", "cluster.yaml"), "utf8");
   writeFileSync(join(folder, "without.yaml"), text.replace(/^secret: .*\n/m, ""));
   writeFileSync(join(folder, "guessed.yaml"), text);
-  writeFileSync(join(folder, "cluster.secret"), "a guess");
+  writeFileSync(join(folder, "cluster.secret"), "a guess that is long enough");
   const members = (file: string) => runCommand(["members", "--cluster", file], folder);
   for (const file of ["without.yaml", "guessed.yaml"])
     expect(await members(file)).toMatchObject({ code: 2, stderr: expect.stringContaining("secret") });
