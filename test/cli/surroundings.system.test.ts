@@ -199,6 +199,22 @@ describe.skipIf(process.platform !== "linux")("a command", () => {
     expect(JSON.parse(readFileSync(join(folder, "talk/fuzz.json"), "utf8")).violations).toEqual([]);
   });
 
+  test("finds a hang in a loop that prints faster than its reader reads", () => {
+    writeFileSync(
+      join(folder, "babbler.mjs"),
+      `import { isMainThread } from "node:worker_threads";
+      import raft from "${new URL("../../protocols/raft/index.ts", import.meta.url).href}";
+      const create = (...all) => {
+        while (!isMainThread) console.log("x".repeat(999));
+        return raft.create(...all);
+      };
+      export default { ...raft, name: "babbler", create };`,
+    );
+    const fuzz = 'timeout 120 "$node" "$main" fuzz -p ./babbler.mjs --seeds 1 --mode time --timeout 2s --out babble';
+    inShell(`${fuzz} 2>&1 | while [ -n "$(head -c 50000)" ]; do :; done`);
+    expect(readFileSync(join(folder, "babble/fuzz.json"), "utf8")).toContain("no end after 2 s");
+  });
+
   test("exits with 74 if a full disk takes the quorum, and --resume repeats that run", async () => {
     const [code] = await start(
       `sweep ${journaled} --duration 1s --vary valueBytes=16000 --out full`,

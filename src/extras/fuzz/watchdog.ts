@@ -13,8 +13,8 @@ export type TaskOutcome<Result = FuzzTaskResult> =
   | { readonly index: number; readonly kind: "hang" | "exception" | "interrupted"; readonly why: string };
 
 /**
- * `timeout` is the limit for one run or walk, in ms of real time. A hang is detected within twice that time. `name` is the export
- * that takes the task.
+ * `pool` has one thread. `timeout` is the limit for one run or walk, in ms of real time. A hang is detected within twice that
+ * time, unless stderr has a slow reader. `name` is the export that takes the task.
  */
 export const runWithWatchdog = async <Result = FuzzTaskResult>(
   pool: Piscina,
@@ -25,12 +25,13 @@ export const runWithWatchdog = async <Result = FuzzTaskResult>(
 ): Promise<TaskOutcome<Result>> => {
   const begun = new Int32Array(new SharedArrayBuffer(8));
   const stuck = new AbortController();
-  let [before, waited] = [-1, waitedForStderr()];
+  let [before, since] = [-1, 0];
   const watch = setInterval(() => {
     const now = Atomics.load(begun, 0) + Atomics.load(begun, 1);
-    // A protocol does not hang if it mostly waits for a reader of what it prints.
-    if (now === before && waitedForStderr() - waited < timeout / 2) stuck.abort();
-    [before, waited] = [now, waitedForStderr()];
+    // The wait for a reader of what the protocol prints does not count. The rest adds up, because an endless loop may print too.
+    const time = performance.now() - waitedForStderr(pool.threads[0]?.threadId ?? 0);
+    if (now !== before) [before, since] = [now, time];
+    else if (time - since > timeout / 2) stuck.abort();
   }, timeout);
   try {
     const result = (await pool.run(
