@@ -18,6 +18,10 @@ export class Piscina {
     this.#pool = this.#idle?.pop() ?? new Pool(options);
   }
 
+  get threads(): Pool["threads"] {
+    return this.#pool.threads;
+  }
+
   async run(...task: Parameters<Pool["run"]>): Promise<unknown> {
     this.#unfinished++;
     const result = await this.#pool.run(...task);
