@@ -7,7 +7,7 @@ import type { CaseLimits } from "./case.ts";
 import type { Finding, Subject } from "./run-case.ts";
 import { runWalk } from "./run-walk.ts";
 import type { WalkCase } from "./schema.ts";
-import { walksOf } from "./walked.ts";
+import { walksLike } from "./walked.ts";
 
 interface Failing {
   readonly walk: WalkCase;
@@ -59,14 +59,14 @@ export const shrinkWalk = (
 
 const longestStretch = 8;
 
-/** A shrunk walk with more steps is hard to follow. Looking for another one takes a few seconds. */
-const [readableSteps, searchPasses, rivals] = [25, 6, 4];
-/** That search also ends after so many steps. A protocol with long walks would take much longer, and rarely has a short failure. */
-const searchSteps = 100_000;
+/** A shrunk walk with more steps is hard to follow. */
+const readableSteps = 25;
+/** The search for a shorter failure ends after so many walks, steps or failures, which take about a second. */
+const search = { walks: 1000, steps: 50_000, failures: 8 };
 
 /**
  * Shrinks the failure of a seed. No step of a long one may be removable, because each fixes the ballots and positions of the next.
- * Other short walks of the seed may then fail the same check sooner.
+ * Further walks of the same kind may then fail the same check sooner.
  */
 export const shortestFailure = (
   subject: Subject,
@@ -75,20 +75,22 @@ export const shortestFailure = (
   finding: Finding,
   onAttempt = (): void => {},
 ): Failing => {
-  let best = shrinkWalk(subject, given, finding, onAttempt);
-  if (given.short !== true || best.walk.steps.length <= readableSteps) return best;
-  let [stepsLeft, rivalsLeft] = [searchSteps, rivals];
-  for (const { walk, findings } of walksOf(subject, given.seed, limits, onAttempt, searchPasses)) {
-    if (walk!.nth !== given.nth && findings[0]?.kind === finding.kind) {
-      const other = shrinkWalk(subject, walk!, findings[0], onAttempt);
-      if (other.walk.steps.length < best.walk.steps.length) best = other;
-      if (best.walk.steps.length <= readableSteps || --rivalsLeft === 0) break;
-    }
+  const first = shrinkWalk(subject, given, finding, onAttempt);
+  if (given.short !== true || first.walk.steps.length <= readableSteps) return first;
+  const others: Failing[] = [];
+  let stepsLeft = search.steps;
+  for (const { walk, findings } of walksLike(subject, given, limits, onAttempt, search.walks)) {
+    if (findings[0]?.kind === finding.kind) others.push({ walk: walk!, finding: findings[0] });
     stepsLeft -= walk!.steps.length;
-    if (stepsLeft <= 0) break;
+    if (stepsLeft <= 0 || others.length === search.failures) break;
   }
-  return best;
+  // Shrinking costs as much as hundreds of walks, so only the most promising one gets it.
+  const [other] = others.sort(byLength);
+  if (other === undefined) return first;
+  return [first, shrinkWalk(subject, other.walk, other.finding, onAttempt)].sort(byLength)[0]!;
 };
+
+const byLength = (a: Failing, b: Failing): number => a.walk.steps.length - b.walk.steps.length;
 
 /**
  * A step names a message by its place on its link, which changes when an earlier step is removed. So each step is aimed again at
