@@ -50,6 +50,17 @@ test.each([
   expect(story[1].slice(0, beginning.length)).toBe(beginning);
 });
 
+test.each([
+  [0, "1000.0 ms (950.0 ms on its clock), replica 0"],
+  [1, "1000.0 ms (1050.0 ms on its clock), replica 1"],
+])("if clocks have drifted, a step of replica %i has its own time too", (replica, text) => {
+  const failing = taking(() => JSON.parse(""));
+  const drifting = { ...failing, protocol: { ...failing.protocol, drift: () => 0.05 } };
+  const half = { type: "wait", time: 500_000, slow: 0 };
+  const steps = [half, half, { type: "request", client: 0, replica }];
+  expect(told(drifting, { ...walk, short: true, readBy: "lease", pace: 0, steps }).story[1]).toContain(text);
+});
+
 test.each([true, false])("a change that does not complete is named; a replica is lost: %s", simulation, (isLost) => {
   const deaf = taking((command, take, _, effects) =>
     wantedMembers(command) ? effects.reject(command) : take(command),

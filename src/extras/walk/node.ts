@@ -76,6 +76,7 @@ export class WalkedNode {
   /** The node's clock has gained this much, or lost it if it is negative, in the time that has just passed. */
   drift(gain: Micros): void {
     this.#ahead += gain;
+    for (const { lane } of this.replicas) this.#walk.trace?.drifted(lane, gain);
   }
 
   sync(records: number): void {

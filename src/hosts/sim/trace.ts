@@ -29,8 +29,9 @@ const noLane: Lane = -1;
 /**
  * One event of a run. An input begins a step of its replica, and all that the step causes comes before the next input.
  * `message` is the index of the `sent` event. A message without a delivery was lost, and one with two was duplicated.
+ * If a walk has let the replica's clock drift, `gain` says how far it is ahead of `at`.
  */
-export type TraceEvent = { readonly at: Micros; readonly lane: Lane } & (
+export type TraceEvent = { readonly at: Micros; readonly lane: Lane; readonly gain?: Micros } & (
   | { readonly type: "started" | "synced" | "installed" }
   | { readonly type: "delivered"; readonly message: number }
   | { readonly type: "timer"; readonly name: string }
@@ -105,6 +106,7 @@ export class Trace {
   /** How many violations of each checker are in the trace. */
   readonly #reported = new Map<readonly Violation[], number>();
   readonly #operations = new Map<string, Operation>();
+  readonly #gains = new Map<Lane, Micros>();
   /** With transactions, the number of sessions that begin operations. Higher numbers act for them. */
   #sessions = Infinity;
 
@@ -240,6 +242,10 @@ export class Trace {
 
   timer(at: Micros, lane: Lane, timer: number): void {
     this.#push({ at, lane, type: "timer", name: this.#protocol.timers[timer]! });
+  }
+
+  drifted(lane: Lane, gain: Micros): void {
+    this.#gains.set(lane, (this.#gains.get(lane) ?? 0) + gain);
   }
 
   synced(at: Micros, lane: Lane): void {
@@ -398,6 +404,7 @@ export class Trace {
   }
 
   #push(event: TraceEvent): void {
-    this.events.push(event);
+    const gain = this.#gains.get(event.lane) ?? 0;
+    this.events.push(gain === 0 ? event : { ...event, gain });
   }
 }

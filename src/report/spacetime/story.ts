@@ -65,7 +65,7 @@ export function storyOf(
   const culprits = steps.flatMap(({ isConflicting }, at) => (isConflicting ? at + 1 : []));
   const width = Math.max(2, String(steps.length).length);
   // Only with leases do the replicas of a walk share one clock.
-  const timeOf = ({ at }: Step): string => (isTimed || readBy === "lease" ? `at ${clock(at)}, ` : "");
+  const timeOf = (step: Step): string => (isTimed || readBy === "lease" ? timeText(step, run) : "");
   // Simulated time goes on after a violation, and the checkers do not report in the order of time.
   const first = run.events.find((event) => event.type === "violated");
   const isAnother = first !== undefined && kind !== undefined && first.check !== kind;
@@ -82,6 +82,11 @@ export function storyOf(
   if (steps.length <= maxSteps) return { story };
   const storyNote = `The ${steps.length} steps of this failure among ${cluster} are too many to list here. The replay draws them in a diagram, and lists them with --json.`;
   return { story, storyNote };
+}
+
+function timeText({ at, events }: Step, run: TracedRun): string {
+  const { gain } = run.events[events.at(-1)!]!;
+  return `at ${clock(at)}${gain === undefined ? "" : ` (${clock(at + gain)} on its clock)`}, `;
 }
 
 const stepText = ({ input, timers, sent }: Step): string =>
