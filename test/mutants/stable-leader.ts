@@ -16,7 +16,8 @@ const mistake = (id: string, what: string, ...edits: (readonly [find: string, re
 
 const oldPromise = ["scout === null || m.ballot !== own", "scout === null"] as const;
 const oldVote = ["commander === undefined || m.ballot !== own", "commander === undefined"] as const;
-const withoutDuplicates = ["  create,\n});", '  excludes: ["duplicate"],\n  create,\n});'] as const;
+// The list replaces the default. Without "wipe" in it, even the correct code fails.
+const withoutDuplicates = ["  create,\n});", '  excludes: ["duplicate", "wipe"],\n  create,\n});'] as const;
 const adopts = "        adopt(m.ballot);\n        accepted.set";
 const stores = "accepted.set(m.slot, { slot: m.slot, ballot: m.ballot, command: m.command });";
 
