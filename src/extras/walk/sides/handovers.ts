@@ -8,15 +8,17 @@
  *    it is down, or an operator has asked for a transfer or a change.
  * 3. The successor is asked before its first messages arrive, when it may not know all that has been decided.
  * 4. The holder is asked once the others have answered a write: before its timers fire, before and after the late replies to its
- *    last messages, and while a minority still confirms it.
+ *    last messages, while a minority still confirms it, and after its next messages have reached its successor's voters.
  */
 import { capabilitiesOf } from "../../../sdk/core/capabilities.ts";
 import { conflicts, noop, type Command } from "../../../sdk/core/command.ts";
 import { membersOf, type ReplicaId } from "../../../sdk/core/ids.ts";
+import { distinct } from "../../../sdk/core/lists.ts";
 import { shuffled } from "../../../sdk/core/random.ts";
 import { nextMembers } from "../other-members.ts";
 import { nextCommandOf } from "../rivals.ts";
-import { never } from "../short-walk.ts";
+import { typeOf } from "../rounds.ts";
+import { fresh, never } from "../short-walk.ts";
 import type { Step } from "../step.ts";
 import { quorumOf } from "../tolerance.ts";
 import type { Flight } from "../walk.ts";
@@ -159,6 +161,14 @@ export class Handovers extends Sides {
     yield* this.#read(holder, minority);
     yield* this.#run({ side: minority }, 2 * this.all.length);
     yield* this.#read(this.of(minority), minority);
+    // Most replies would depose the holder, so only one type of its messages reaches the voters.
+    const types = distinct(
+      this.walk.flights.filter(({ from, heldIn }) => from === holder && heldIn === fresh).map(typeOf),
+    );
+    if (this.leader === holder || types.length === 0) return;
+    const [side, type] = [this.without(this.leader), this.of(types)];
+    yield* this.exchange({ side, holds: (flight) => flight.from === holder && typeOf(flight) !== type });
+    yield* this.#read(holder, side);
   }
 
   /** Returns the idle clients whose next operation is a read, or else those whose next one is a write. */
