@@ -41,7 +41,7 @@ interface Step {
   /** These are sentences without their full stop. */
   readonly effects: string[];
   readonly sent: Set<string>;
-  /** A first start, or news of a link, is listed only if something follows from it. */
+  /** A first start is listed only if something follows from it. So is news of a link, unless a walk has a step for that link. */
   matters: boolean;
   /** Faults, restarts and elections are listed even in an outline. */
   isLandmark: boolean;
@@ -95,13 +95,13 @@ const stepText = ({ input, timers, sent }: Step): string =>
 const only = (what: string): string => `Only ${what} are listed. The replay draws the other steps in a diagram.`;
 
 /**
- * Returns the steps to tell, and a sentence about the others. Shrinking leaves a walk only the steps that its violation needs.
- * It cannot remove single steps from simulated time, or from the wait for a check at the end, so such runs get an outline.
+ * Returns the steps to tell, and a sentence about the others. Shrinking usually leaves a walk only the steps that its violation needs.
+ * It cannot remove single steps from simulated time, or from the wait for a check at the end. A run that stays long gets an outline.
  */
 function selected(run: TracedRun, isTimed: boolean): [steps: Step[], omission: string] {
   const end = run.events.findIndex(({ type }) => type === "violated");
   const steps = stepsIn(run, end < 0 ? run.events : run.events.slice(0, end + 1), isTimed);
-  if (end >= 0 && (!isTimed || steps.length <= maxSteps))
+  if (end >= 0 && steps.length <= maxSteps)
     return [steps, "Other messages are lost or late. Those that a replica sends to itself are not listed."];
   const focus = focusOf(run)?.events;
   const leading = steps.filter(
@@ -112,8 +112,12 @@ function selected(run: TracedRun, isTimed: boolean): [steps: Step[], omission: s
     return [leading, only(`faults, elections and ${focus ? "the steps that led to the violation" : "outcomes"}`)];
   const landmarks = steps.filter(({ isLandmark }) => isLandmark);
   // The operator repeats an open request until the time is up.
-  const isNew = ({ input, effects }: Step, at: number): boolean =>
-    effects.length > 0 || input !== landmarks[at - 1]?.input;
+  const wanted = landmarks.map(({ events }) => {
+    const event = run.events[events[0]!]!;
+    return event.type === "fault" && event.fault.type === "members" ? event.fault.members.join() : null;
+  });
+  const isNew = ({ effects }: Step, at: number): boolean =>
+    effects.length > 0 || wanted[at] === null || wanted[at] !== wanted[at - 1];
   return [landmarks.filter(isNew), only("faults and elections")];
 }
 
@@ -127,6 +131,7 @@ function stepsIn(run: TracedRun, events: readonly TraceEvent[], isTimed: boolean
     return steps.at(-1)!;
   };
   const [crashed, arrived] = [new Set<number>(), new Set<number>()];
+  let followsFault = false;
   for (const [index, event] of events.entries()) {
     const { type, lane, at } = event;
     const previous = steps.at(-1);
@@ -138,6 +143,8 @@ function stepsIn(run: TracedRun, events: readonly TraceEvent[], isTimed: boolean
     }
     if (lane >= run.replicas) continue;
     if (type === "crashed") crashed.add(lane);
+    // Crashes and restarts cause news of links too, but are listed themselves.
+    if (type === "fault" || type === "crashed" || type === "started") followsFault = type === "fault";
     if (type === "timer" && previous?.timers[0]?.lane === lane && previous.effects.length === 0) {
       previous.timers.push(event);
       previous.events.push(index);
@@ -149,7 +156,7 @@ function stepsIn(run: TracedRun, events: readonly TraceEvent[], isTimed: boolean
     const input = type === "fault" && isTimed ? timedFaultText(event.fault) : inputText(index, run, isAgain);
     if (input !== null) {
       const isLandmark = type === "fault" || type === "crashed" || (type === "started" && isAgain);
-      const matters = type === "started" ? isAgain : type !== "link";
+      const matters = type === "started" ? isAgain : type !== "link" || (followsFault && !isTimed);
       const timers = type === "timer" ? [event] : [];
       begin(input, index, { matters, isLandmark, timers });
     } else if (type !== "fault") {
@@ -243,9 +250,14 @@ function timeoutText(timers: readonly Timer[]): string {
   return `replica ${timers[0]!.lane} ${timers.length > 1 ? `has a timer fire ${timers.length} times` : "times out"} (${names})`;
 }
 
+const wordsOf = (fault: Fault): string =>
+  fault.type === "members"
+    ? `change the members to ${fault.members.join(", ")}`
+    : faultInWords(fault, (replica) => `replica ${replica}`);
+
 /** A trace does not say which replica the operator has asked, but the `next` event is that replica's if it has reacted. */
 function faultText(fault: Fault, next: TraceEvent | undefined): string | null {
-  const words = faultInWords(fault, (replica) => `replica ${replica}`);
+  const words = wordsOf(fault);
   if (isTreachery(fault)) return `a traitor acts from now on: ${words}`;
   if (fault.type !== "transfer" && fault.type !== "members") return null;
   const hasReacted = next !== undefined && ["sent", "persisted", "violated"].includes(next.type);
@@ -255,7 +267,7 @@ function faultText(fault: Fault, next: TraceEvent | undefined): string | null {
 /** Crashes and restarts are events of their replicas. */
 function timedFaultText(fault: Fault): string | null {
   if (fault.type === "crash" || fault.type === "restart") return null;
-  const words = faultInWords(fault, (replica) => `replica ${replica}`);
+  const words = wordsOf(fault);
   return `${isTreachery(fault) ? "a traitor acts from now on" : "the fuzzer acts"}: ${words}`;
 }
 
