@@ -3,6 +3,7 @@
  * at all replicas and across restarts.
  */
 import { commandName, type CommandId } from "../sdk/core/command.ts";
+import type { Digest } from "../sdk/core/crypto.ts";
 import { firstReplicas, noReplicas, withReplica, type ReplicaId, type ReplicaSet } from "../sdk/core/ids.ts";
 import type { Attributes } from "../sdk/core/protocol.ts";
 import type { Violation } from "./violation.ts";
@@ -18,6 +19,14 @@ interface DecidedAttributes {
 
 const noAttributes: DecidedAttributes = { seq: null, deps: [] };
 
+/** A number can hold this many hexadecimal digits. */
+const digestDigits = 13;
+
+export const digestAsAttributes = (digest: Digest): Attributes => ({
+  seq: Number.parseInt(digest.slice(0, digestDigits), 16),
+  deps: [],
+});
+
 /**
  * The attributes are stored inline, because every replica's report reads them again, long after they left the cache.
  */
@@ -31,6 +40,8 @@ interface Decision extends DecidedAttributes {
 /** Compares the decisions that replicas report. It knows no protocol: positions and attributes are just numbers. */
 export class Agreement {
   readonly violations: Violation[] = [];
+  /** In a Byzantine protocol, all batches for one position have the same id. So `seq` has the beginning of a digest. */
+  readonly comparesDigests: boolean;
   readonly #everyone: ReplicaSet;
   readonly #keepAll: boolean;
   /**
@@ -42,7 +53,11 @@ export class Agreement {
   examined = 0;
 
   /** With `restarts`, replicas may report every decision again, so the attributes must be kept. */
-  constructor(replicas: number, { restarts }: { readonly restarts: boolean }) {
+  constructor(
+    replicas: number,
+    { restarts, byzantine = false }: { readonly restarts: boolean; readonly byzantine?: boolean | undefined },
+  ) {
+    this.comparesDigests = byzantine;
     this.#everyone = firstReplicas(replicas);
     this.#keepAll = restarts;
   }
@@ -58,8 +73,8 @@ export class Agreement {
       decisions[index] = decision = { command, seq, deps, by: replica, reportedBy: noReplicas };
     } else if (command !== decision.command || !same(attributes ?? noAttributes, decision)) {
       this.#violated(
-        `position ${position}: replica ${replica} decided ${nameOf(command, attributes ?? noAttributes)}, ` +
-          `but replica ${decision.by} decided ${nameOf(decision.command, decision)} there before`,
+        `position ${position}: replica ${replica} decided ${this.#nameOf(command, attributes ?? noAttributes)}, ` +
+          `but replica ${decision.by} decided ${this.#nameOf(decision.command, decision)} there before`,
       );
     }
     decision.reportedBy = withReplica(decision.reportedBy, replica);
@@ -73,6 +88,14 @@ export class Agreement {
     );
   }
 
+  #nameOf(command: CommandId, { seq, deps }: DecidedAttributes): string {
+    const name = commandName(command);
+    if (seq === null) return name;
+    if (this.comparesDigests && deps.length === 0)
+      return `${name} (digest ${seq.toString(16).padStart(digestDigits, "0").slice(0, 6)}…)`;
+    return `${name} (seq ${seq}, deps ${deps.join(",") || "none"})`;
+  }
+
   #violated(detail: string): void {
     if (this.violations.length < maxViolations) this.violations.push({ check: "agreement", detail });
   }
@@ -83,6 +106,3 @@ const same = (a: DecidedAttributes, b: DecidedAttributes): boolean => {
   for (let i = 0; i < a.deps.length; i++) if (a.deps[i] !== b.deps[i]) return false;
   return true;
 };
-
-const nameOf = (command: CommandId, { seq, deps }: DecidedAttributes): string =>
-  seq === null ? commandName(command) : `${commandName(command)} (seq ${seq}, deps ${deps.join(",") || "none"})`;

@@ -1,5 +1,5 @@
 /** What a story says about the cluster, the time and the members. */
-import { wantedMembers } from "paxbench";
+import { batchOf, commandIdOf, wantedMembers } from "paxbench";
 import { expect, test } from "vitest";
 import { runCase } from "../../src/extras/fuzz/run-case.ts";
 import { walkAgain } from "../../src/extras/fuzz/run-walk.ts";
@@ -74,7 +74,7 @@ test.each([true, false])("a change that does not complete is named; a replica is
   expect(findingHelp(finding).includes("quorum")).toBe(isLost);
   expect(story[1]).toContain("replica 2 crashes");
   // The operator has asked about fifteen times.
-  expect(story.filter((line) => line.includes("members 0, 3, 4")).length).toBeLessThan(4);
+  expect(story.filter((line) => line.includes("members to 0, 3, 4")).length).toBeOneOf([1, 2, 3]);
 });
 
 test("a long run in simulated time is told by its faults, its elections and its last step", simulation, () => {
@@ -93,4 +93,41 @@ test("a story says so if it ends at another violation than the one that is repor
   const textUnder = (kind) => told(failing, { ...walk, short: true, readBy: "log", steps }, kind).story.join("\n");
   expect(textUnder("invariants")).not.toContain("SyntaxError");
   expect(textUnder("ledger")).toContain("SyntaxError");
+});
+
+test("a walk's broken link is told although nothing follows from it at once, but not the links of a crash", () => {
+  const steps = [
+    { type: "crash", replica: 2, records: 0 },
+    { type: "link", between: [0, 1], up: false },
+    { type: "request", client: 0, replica: 0 },
+  ];
+  const failing = taking(() => JSON.parse(""));
+  const { story } = told(failing, { ...walk, short: true, readBy: "log", steps });
+  expect(
+    story.flatMap((line) => /replica (\d) learns that its link to replica (\d)/.exec(line)?.slice(1) ?? []),
+  ).toEqual(["0", "1", "1", "0"]);
+});
+
+test("an outline that is too long is replaced by a note", () => {
+  const restarts = Array.from({ length: 61 }, () => [
+    { type: "crash", replica: 2, records: 0 },
+    { type: "restart", replica: 2, compacts: false },
+  ]);
+  const steps = [...restarts.flat(), { type: "request", client: 0, replica: 0 }];
+  const failing = taking(() => JSON.parse(""));
+  expect(told(failing, { ...walk, short: true, readBy: "log", steps }).storyNote).toMatch(/^The 12\d steps/);
+});
+
+test.each([
+  [[1, 2], /decided 0\.1 \(digest [\da-f]{6}…\), but replica 0 decided 0\.1 \(digest/],
+  [[1, 1], /^$/],
+])("Byzantine replicas that commit the bytes %j under one id", async (bytes, detail) => {
+  const pbft = await loadSubject({ protocol: "pbft" });
+  const create = (env, effects, options) =>
+    Object.assign(pbft.protocol.create(env, effects, options), {
+      start: () => env.self < 2 && effects.commit(1, batchOf(commandIdOf(1, 0), [Uint8Array.of(bytes[env.self])])),
+    });
+  const drawn = { seed: 1, nth: 0, replicas: 4, clients: 1, short: true, options: {}, steps: [] };
+  const { findings } = walkAgain({ ...pbft, protocol: { ...pbft.protocol, create } }, drawn);
+  expect(findings[0]?.detail ?? "").toMatch(detail);
 });

@@ -11,6 +11,7 @@ import type { Tenure } from "../../sdk/core/ranges.ts";
 import type { ReadKind, ResponseHeader } from "../../sdk/core/read-kind.ts";
 import type { RequestTable } from "../../sdk/core/request-table.ts";
 import type { Executed } from "../../sdk/core/sequence-sets.ts";
+import type { Slice } from "../../sdk/core/slice.ts";
 import type { StateMachine } from "./machine.ts";
 import type { LatestRequest } from "./sessions.ts";
 
@@ -89,7 +90,7 @@ export interface RangeObserver extends ShardObserver {
 
 export interface Observer extends Pick<ShardObserver, "reached"> {
   /** The protocol has called `commit`, for any command or no-op. */
-  decided(position: number, command: CommandId, attributes: Attributes | null): void;
+  decided(position: number, command: CommandId, attributes: Attributes | null, payload: Slice): void;
   /** These two report requests that arrived at this replica, and were committed or executed `latency` µs later. */
   committed(latency: Micros, requests: number): void;
   executed(latency: Micros, requests: number): void;

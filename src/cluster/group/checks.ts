@@ -11,6 +11,7 @@ import type { Layout } from "./layout.ts";
 import { Ledgers, type PartitionOf } from "./ledgers.ts";
 
 export interface CheckSettings {
+  readonly byzantine?: boolean;
   readonly replicas: number;
   /** These replicas execute nothing, so the ledger keeps nothing for them. */
   readonly witnesses: ReplicaSet;
@@ -90,9 +91,10 @@ export class GroupChecks {
     converges = true,
     partition,
     allowsDrops = false,
+    byzantine,
   }: CheckSettings) {
     this.#allowsDrops = allowsDrops;
-    this.agreement = new Agreement(replicas, { restarts });
+    this.agreement = new Agreement(replicas, { restarts, byzantine });
     this.ledgers = new Ledgers(replicas, restarts, partition);
     this.reads = new ReadChecker(readBy);
     this.#checkers = [{ violations: this.reported }, this.agreement, this.leaders, this.ledgers, this.reads];

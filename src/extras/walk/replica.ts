@@ -179,8 +179,8 @@ export class WalkedReplica extends CheckedReplica implements EngineHost {
 
   // --- Observer: what the generators of steps aim at, on top of the checks. A walk measures nothing. ---
 
-  override decided(position: number, command: CommandId, attributes: Attributes | null): void {
-    super.decided(position, command, attributes);
+  override decided(position: number, command: CommandId, attributes: Attributes | null, payload: Slice): void {
+    super.decided(position, command, attributes, payload);
     if (this.group.id === 0) this.#walk.decided(position);
   }
 

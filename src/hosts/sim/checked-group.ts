@@ -42,7 +42,13 @@ export class CheckedGroups {
       const capabilities = capabilitiesOf(protocol);
       const witnesses = capabilities.witnesses(replicas, options);
       const partition = placement.ranges && { group: id, tenures: this.#tenures };
-      const checks = new GroupChecks({ ...settings, replicas, witnesses, partition });
+      const checks = new GroupChecks({
+        ...settings,
+        replicas,
+        witnesses,
+        partition,
+        byzantine: capabilities.byzantine,
+      });
       return { id, spec, witnesses, registers: capabilities.registers, checks };
     });
   }

@@ -2,6 +2,7 @@
  * What the replicas of the simulator and of walks have in common: an engine that crashes and restarts on a journal in
  * memory, and whose every step goes to its group's checkers and to the trace. Subclasses add the network and timers.
  */
+import { digestAsAttributes } from "../../check/agreement.ts";
 import type { CheckName } from "../../check/violation.ts";
 import { InvariantError } from "../../sdk/core/assert.ts";
 import type { Command, CommandId } from "../../sdk/core/command.ts";
@@ -9,6 +10,7 @@ import { hasReplica, noReplicas, type Micros, type ReplicaId, type ReplicaSet } 
 import type { Attributes, Note } from "../../sdk/core/protocol.ts";
 import type { ReadKind } from "../../sdk/core/read-kind.ts";
 import type { Tenure } from "../../sdk/core/ranges.ts";
+import type { Slice } from "../../sdk/core/slice.ts";
 import { outOfMemory, thrown } from "../../sdk/core/thrown.ts";
 import type { Treachery } from "../../sdk/core/treachery.ts";
 import type { Engine } from "../../cluster/engine/engine.ts";
@@ -20,7 +22,7 @@ import { createEngine, startEngine, type NodeSettings } from "../../cluster/grou
 import type { CheckedGroup } from "./checked-group.ts";
 import { CheckedShard, type Recording } from "./checked-shard.ts";
 import type { Coverage } from "./coverage.ts";
-import { simulatedCrypto } from "./crypto.ts";
+import { digestOf, simulatedCrypto } from "./crypto.ts";
 import type { Journal } from "./journal.ts";
 import { RequestFrames } from "./request-frames.ts";
 import type { Lane, Trace } from "./trace.ts";
@@ -108,8 +110,9 @@ export abstract class CheckedReplica implements Observer {
 
   // --- Observer ---
 
-  decided(position: number, command: CommandId, attributes: Attributes | null): void {
+  decided(position: number, command: CommandId, given: Attributes | null, payload: Slice): void {
     const { agreement } = this.group.checks;
+    const attributes = given ?? (agreement.comparesDigests ? digestAsAttributes(digestOf(payload)) : null);
     this.trace?.decided(this.#clock.now, this.lane, position, command, attributes);
     if (this.isTraitor) return;
     agreement.decided(this.self, position, command, attributes);

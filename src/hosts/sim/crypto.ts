@@ -2,9 +2,10 @@
  * The simulator's digests and signatures. Both are 128-bit hashes that depend on a secret, which protocols cannot read, so a
  * replica can neither aim at a collision nor sign for another. They would not withstand cryptanalysis.
  */
-import { digestAt, digestBytes, signatureBytes, type Crypto } from "../../sdk/core/crypto.ts";
+import { digestAt, digestBytes, signatureBytes, type Crypto, type Digest } from "../../sdk/core/crypto.ts";
 import type { ReplicaId } from "../../sdk/core/ids.ts";
 import { hashText, mixBits } from "../../sdk/core/random.ts";
+import { sliceOf, type Slice } from "../../sdk/core/slice.ts";
 
 /** Fills `target`, whose length is a multiple of 4, with the hash. */
 const hashInto = (target: Uint8Array, bytes: Uint8Array, secret: number): Uint8Array => {
@@ -27,11 +28,14 @@ const hashInto = (target: Uint8Array, bytes: Uint8Array, secret: number): Uint8A
 
 const scratch = { digest: new Uint8Array(digestBytes), signature: new Uint8Array(signatureBytes) };
 
+export const digestOf = ({ bytes, start, end }: Slice): Digest =>
+  digestAt(hashInto(scratch.digest, bytes.subarray(start, end), hashText("digest")));
+
 /** `group` has a different number for each group of a cluster. */
 export const simulatedCrypto = (group: number, self: ReplicaId): Crypto => {
   const secretOf = (signer: ReplicaId): number => hashText("signature", 32 * group + signer);
   return {
-    digest: (bytes) => digestAt(hashInto(scratch.digest, bytes, hashText("digest"))),
+    digest: (bytes) => digestOf(sliceOf(bytes)),
     sign: (bytes) => hashInto(new Uint8Array(signatureBytes), bytes, secretOf(self)),
     verify: (signer, bytes, signature) =>
       signer < 32 &&
