@@ -30,7 +30,9 @@ export const historiesAt = (path: string): string[] => {
     ({ length }) => length > 0,
   );
   if (found !== undefined) return found;
-  throw new UsageError(`${path} has no history: paxbench run --history records one`);
+  throw new UsageError(
+    `${path} has no history: paxbench run --history records one, and a compressed one must be decompressed first`,
+  );
 };
 
 /** Represents the history of a run, and the checks that the run has failed. */
