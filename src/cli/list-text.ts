@@ -22,7 +22,7 @@ export const kinds = Object.keys(purposes) as Kind[];
 export interface Entry extends Asked {
   readonly name: string;
   readonly summary: string;
-  /** A plan that is listed by its name has the flags that it stands for, its number of runs, and their length in words. */
+  /** A plan that is listed alone has the flags that it stands for, its number of runs, and their length in words. */
   readonly settings?: readonly string[];
   readonly runs?: number;
   readonly length?: string;

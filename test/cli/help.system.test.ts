@@ -8,6 +8,7 @@ import { help } from "../../src/cli/help.ts";
 import { type Listing, listText } from "../../src/cli/list-text.ts";
 import { summaries } from "../../src/cli/summaries.ts";
 import { runNode } from "../support/command.ts";
+import { saved } from "../support/saved.ts";
 import { runCommand } from "../support/terminal.ts";
 
 const paxbench = (...words: string[]) => runCommand(words, import.meta.dirname);
@@ -147,3 +148,14 @@ describe.each([60, 80, 120])("in %i columns", (width) => {
     expect(listText({ options: all.options! }, false, width)).toContain("--set batch=1024\n");
   });
 });
+
+it.each(["mine.yaml", "mine.yml", "mine.json"])(
+  "list shows the settings and the runs of a plan in the file %s",
+  async (name) => {
+    const plan = { name: "mine", run: { protocol: ["raft", "epaxos"], repeat: 3 }, vary: { replicas: [3, 5] } };
+    const { stdout } = await paxbench("list", saved(JSON.stringify(plan), name), "--json");
+    expect(JSON.parse(stdout)).toMatchObject({
+      plans: [{ name: "mine", settings: ["--protocol raft,epaxos", "--repeat 3", "--vary replicas=3,5"], runs: 12 }],
+    });
+  },
+);
