@@ -5,6 +5,8 @@ import { expect, it } from "vitest";
 import raft from "../../../protocols/raft/index.ts";
 import { RecordedHistory } from "../../../src/check/recorded-history.ts";
 import { simulate } from "../../../src/hosts/sim/simulation.ts";
+import type { SimulationHooks, SimulationSettings } from "../../../src/hosts/sim/world.ts";
+import { UsageError } from "../../../src/sdk/core/errors.ts";
 
 const count = 20;
 const prepared = defineWorkload<object>({
@@ -62,3 +64,43 @@ it.each([
     expect(faultEvents.map(({ at }) => at)).toEqual([second / 2]);
   },
 );
+
+const large = defineWorkload<object>({
+  ...prepared,
+  prepare: () => ({
+    count: 1,
+    operation: () => ({ type: "put", key: "k0", value: uniqueValue(0, 0, 500_000) }),
+  }),
+});
+
+/** Returns the error of a run whose records are never loaded. */
+const stalled = (changes: Partial<SimulationSettings>, hooks: SimulationHooks): Error => {
+  try {
+    simulate({ ...settingsFor(raft, { workload: large }), workloadOptions: {}, ...changes }, hooks);
+  } catch (error) {
+    expect((error as Error).message).toContain("records could not be loaded");
+    return error as Error;
+  }
+  return expect.unreachable("the records were loaded");
+};
+
+const ofBenchmark = { lagging: () => {} };
+
+it.each([
+  ["a slow network card", { nicMbps: 0.1 }],
+  ["a slow disk", { sync: 40 * second }],
+])("a benchmark that cannot load it through %s is refused", (_, changes) => {
+  expect(stalled(changes, ofBenchmark)).toBeInstanceOf(UsageError);
+});
+
+it("a protocol that does not load it on idle machines fails, and is not refused", () => {
+  const deaf: typeof raft = {
+    ...raft,
+    create: (...args) => Object.assign(raft.create(...args), { onMessage: () => {} }),
+  };
+  expect(stalled({ protocol: deaf }, ofBenchmark)).not.toBeInstanceOf(UsageError);
+});
+
+it("a backlog is no excuse in test and fuzz, which choose loads that a protocol must serve", () => {
+  expect(stalled({ nicMbps: 0.1 }, {})).not.toBeInstanceOf(UsageError);
+});
