@@ -81,7 +81,7 @@ const watch = async (client: EtcdClient, create, compacted: number) => {
     const last = (create.filters.includes(deletion) ? put : deleted).revision;
     const events = [];
     while (Number(events.at(-1)?.change.modified) !== last) {
-      const { revision: _, ...response } = await stream.next();
+      const response = await stream.next();
       if (response.canceled) return { created, response };
       events.push(...response.events);
     }

@@ -271,7 +271,10 @@ describe("a watch", () => {
     const late = a.watch(5);
     await until(() => running.responses.at(-1).canceled || running.revisions().includes(6));
     await until(() => late.responses.length > 1);
-    expect([running.revisions(), late.responses[1]]).toMatchObject([[2, 4, 5, 6], { canceled: true, compacted: 6 }]);
+    expect([running.revisions(), late.responses[1]]).toMatchObject([
+      [2, 4, 5, 6],
+      { header: 0, canceled: true, compacted: 6 },
+    ]);
   });
 
   test("is cancelled if it has missed many bytes that were compacted", async () => {
@@ -284,7 +287,7 @@ describe("a watch", () => {
     await b.store.write({ type: "compact", revision: 4 });
     a.isCut = false;
     await until(() => early.responses.length > 1 && late.responses.length > 1);
-    expect([early.responses[1], late.revisions()]).toMatchObject([{ canceled: true, compacted: 4 }, [4]]);
+    expect([early.responses[1], late.revisions()]).toMatchObject([{ header: 0, canceled: true, compacted: 4 }, [4]]);
   });
 
   test("is told no progress before an event that it has got, or before its start", async () => {

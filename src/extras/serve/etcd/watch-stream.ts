@@ -124,10 +124,11 @@ export class WatchStream {
     used.watches++;
     used.bytes += key.length + end.length;
     this.#outlet.send({ header: header(revision), id, created: true });
-    if (watch.next < compacted) this.#cancel(id, revision, compacted);
+    if (watch.next < compacted) this.#cancel(id, 0, compacted);
     else if (!feed.join(watch, revision)) this.#fallBehind(watch);
   }
 
+  /** After a compaction, the `revision` of the header is 0, as in etcd. */
   #cancel(id: string, revision: number, compacted = 0): void {
     const watch = this.#watches.get(id);
     if (watch === undefined) return;
@@ -185,7 +186,7 @@ export class WatchStream {
     const step = async (watch: Watch): Promise<void> => {
       const { revision, compacted, isCompacted } = await feed.catchUp(watch);
       if (!this.#behind.delete(watch)) return;
-      if (isCompacted) this.#cancel(watch.id, revision, compacted);
+      if (isCompacted) this.#cancel(watch.id, 0, compacted);
       else if (!feed.join(watch, revision)) this.#behind.add(watch);
     };
     this.#isCatchingUp = true;
