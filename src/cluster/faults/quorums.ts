@@ -1,5 +1,6 @@
 import { capabilitiesOf } from "../../sdk/core/capabilities.ts";
 import {
+  firstReplicas,
   hasReplica,
   majorityOf,
   membersOf,
@@ -48,8 +49,11 @@ export const missingQuorum = (
     answers(from) && (from === to || hasReplica(reaches[from]!, to));
   const linked = (leader: ReplicaId, members: ReplicaSet): ReplicaSet =>
     replicaSetOf(membersOf(members).filter((member) => hears(leader, member) && hears(member, leader)));
+  // Between equally large groups, links to other replicas, such as spares, tell which side is cut off.
+  const reach = (leader: ReplicaId): number => sizeOf(linked(leader, firstReplicas(reaches.length)));
   const lack = (which: string, members: ReplicaSet, leaders: readonly ReplicaId[]): string | null => {
     const best = leaders
+      .toSorted((a, b) => reach(b) - reach(a))
       .map((leader) => linked(leader, members))
       .reduce((a, b) => (sizeOf(b) > sizeOf(a) ? b : a), noReplicas);
     const needed = quorumSizeOf(quorums, members);

@@ -80,9 +80,11 @@ export class Availability {
     const groupOf = (hub: ReplicaId): ReplicaSet =>
       replicaSetOf(membersOf(members).filter((member) => areLinked(reaches, hub, member)));
     const leads = typeof leader === "number" && sizeOf(groupOf(leader)) >= quorum;
+    // Between equally large groups, links to spares tell which side is cut off.
+    const reach = (hub: ReplicaId): number => reaches.filter((_, peer) => areLinked(reaches, hub, peer)).length;
     const [best = null] = membersOf(members)
       .filter((member) => reaches[member] !== null)
-      .sort((a, b) => sizeOf(groupOf(b)) - sizeOf(groupOf(a)));
+      .sort((a, b) => sizeOf(groupOf(b)) - sizeOf(groupOf(a)) || reach(b) - reach(a));
     const hub = leads ? leader : best;
     const connected = hub === null ? [] : membersOf(groupOf(hub));
 

@@ -28,6 +28,11 @@ test("the current members need a quorum", () => {
   );
 });
 
+test("of equally large groups, those without a link to a spare or an old member are cut off", () => {
+  expect(check(three, [1, 2], [[0], [1], [2, 3]])).toMatch(/: replica 0 is cut off, replica 1 is cut off$/);
+  expect(check(three, [0, 2], [[0], [1, 2]])).toMatch(/^the new members .*: replica 0 is cut off$/);
+});
+
 test("the two quorums must reach each other", () => {
   expect(check(three, [3, 4, 5], [three, [3, 4, 5]])).toMatch(/^the new members 3,4,5 have no quorum \(0 reachable/);
   expect(check(three, [3, 4, 5], [[0, 1, 3, 4]])).toBeNull();

@@ -35,6 +35,11 @@ describe("the state of a cluster", () => {
     expect([verdict.state, verdict.connected.length]).toEqual([state, connected]);
   });
 
+  test("counts the member that reaches the spare as connected, if no two members are linked", () => {
+    const verdict = new Availability(majorities).assess(0, { ...observed("- - 3 2", 0), members: firstReplicas(3) });
+    expect(verdict).toMatchObject({ state: "no-quorum", hub: 2, connected: [2] });
+  });
+
   test("is stalled from a write that waits in vain until a command is executed", () => {
     const availability = new Availability(majorities);
     const at = (now, waited) => availability.assess(now, observed("12 02 01", 0, waited)).state;
