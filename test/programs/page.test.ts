@@ -173,6 +173,8 @@ test("with partitions, a step is one event, and a refusal belongs to its group",
   onTestFinished(() => service.stop());
   const { page, oddities, shows, press, says, lists } = await opened(service.url);
   await says("Serving");
+  await press("cut 0 to 1");
+  await lists("cut 0");
   await press("heal all");
   await lists("heal");
   expect(await page.getByRole("listitem").getByText("heal").count()).toBe(1);

@@ -46,7 +46,10 @@ const errors: Record<Reason, readonly [meaning: string, fields?: z.ZodRawShape, 
     timeout: ["The request did not arrive in time."],
     conflict: [
       "The request does not fit the current state.",
-      { forceable: z.literal(true).optional().describe("The same request succeeds with force=true.") },
+      {
+        forceable: z.literal(true).optional().describe("The same request succeeds with force=true."),
+        changing: z.literal(true).optional().describe("Another change of members is under way."),
+      },
       ["Paxbench-Replica"],
     ],
     gone: [

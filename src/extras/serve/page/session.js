@@ -17,8 +17,8 @@ const stored = sessionStorage.getItem("token");
 /**
  * `cluster` is the latest reply of /v1/cluster, and `isGone` says that the poll after it has failed. `refusal` is the
  * error of the last action, and `forceable` is the refused request, if it can be forced. `refusedIn` is the situation
- * that the first poll after the refusal has found. `selected` is the index of the group that is shown. `changed` redraws
- * the page.
+ * that the first poll after the refusal has found, and `awaitsChange` says that an open change of members has caused it.
+ * `selected` is the index of the group that is shown. `changed` redraws the page.
  */
 export const session = {
   cluster: null,
@@ -28,6 +28,7 @@ export const session = {
   refusal: "",
   forceable: null,
   refusedIn: null,
+  awaitsChange: false,
   selected: 0,
   changed: () => {},
 };
@@ -54,7 +55,8 @@ const situationOf = ({ cluster, isGone, selected }) => {
   return JSON.stringify([isGone, selected, replicas, cluster?.changing, cluster?.ranges]);
 };
 
-const refuse = (refusal, forceable = null) => Object.assign(session, { refusal, forceable, refusedIn: null });
+const refuse = (refusal, forceable = null, awaitsChange = false) =>
+  Object.assign(session, { refusal, forceable, awaitsChange, refusedIn: null });
 
 /** Returns whether the service is there, and the visitor's token has at least this role. */
 export const may = (role) => {
@@ -104,7 +106,9 @@ export const poll = async () => {
     if (session.cluster === null && token !== null) return signOut("The service has not accepted this token.");
   }
   const situation = situationOf(session);
-  if (situation !== (session.refusedIn ??= situation)) refuse("");
+  // A change takes a few ms, so it may be over before the first poll after the refusal.
+  const hasEnded = session.awaitsChange && !session.cluster?.changing;
+  if (hasEnded || situation !== (session.refusedIn ??= situation)) refuse("");
   session.changed();
 };
 
@@ -113,7 +117,7 @@ export const act = async (method, path, step) => {
   try {
     const response = await request(path, { method, body: JSON.stringify(step) });
     const reply = await response.json();
-    refuse(response.ok ? "" : reply.message, reply.forceable ? { path, step } : null);
+    refuse(response.ok ? "" : reply.message, reply.forceable ? { path, step } : null, reply.changing);
   } catch {
     // The poll shows that the service is gone.
   }
