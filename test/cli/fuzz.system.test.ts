@@ -36,6 +36,12 @@ describe("paxbench fuzz", () => {
     expect(second?.diagram).toBeUndefined();
     const drawn = readFileSync(join(folder, first.diagram), "utf8");
     expect(drawn).toContain(first.replay);
+    const last = first.story
+      .join("\n")
+      .match(/^ *\d+\./gm)
+      .at(-1)
+      .trim();
+    expect(drawn.match(/(?<=class="step"[^>]*>)[^<]*/g).at(-1)).toBe(last);
 
     const again = await paxbench(`${first.replay.replace("paxbench ", "")} --diagram again.html`);
     expect(again.code).toBe(1);

@@ -4,6 +4,7 @@ import { type KeptCase, caseText } from "../../extras/fuzz/case-file.ts";
 import type { FuzzOutcome } from "../../extras/fuzz/fuzz.ts";
 import type { Failure, Traced } from "../../extras/fuzz/task.ts";
 import { spacetimePage } from "../../report/spacetime/page.ts";
+import { numberedSteps } from "../../report/spacetime/story.ts";
 import { replaceFile } from "../../sdk/text/replace-file.ts";
 import { quoted } from "../../sdk/text/shell.ts";
 import type { Command } from "../command.ts";
@@ -45,6 +46,7 @@ export const saveDiagram = (
     finding: failures[0]?.finding ?? null,
     replay: replay({ seed, limits }),
     isMinimal: "walk" in kept && kept.walk.short === true,
+    steps: failures.length === 0 ? [] : numberedSteps(run, "walk" in kept ? kept.walk : kept.run),
   });
   const file = given ?? join(folder, `${protocol}-${seed}.html`);
   if (!writePage("--diagram", file, page)) return undefined;

@@ -7,12 +7,23 @@ import type { Scene } from "./scene.ts";
 export const label = (scene: Scene, event: number, x: number, text: string, colour: string): Html | string => {
   if (!scene.labelled.has(event)) return "";
   const y = tenth(scene.y(event));
-  return html`<path class="leader" d="M${tenth(x)} ${y}H${scene.width - 4}"/>${words(scene, y, text, colour)}`;
+  return html`${leader(scene, x, y)}${words(scene, y, text, colour)}`;
 };
+
+const leader = ({ width }: Scene, x: number, y: number): Html =>
+  html`<path class="leader" d="M${tenth(x)} ${y}H${width - 4}"/>`;
+
+/** Writes the number of each step before the label of its row. Some steps have no label, so it has a line of its own. */
+export const stepNumbers = (scene: Scene): Html[] =>
+  Array.from(scene.numbers, ([event, number]) => {
+    const [x, y] = [scene.xs[scene.run.events[event]!.lane], tenth(scene.y(event))];
+    return html`${x === undefined ? "" : leader(scene, x, y)}<text class="step" x="${scene.labelsAt - 6}" y="${tenth(y + 4)}" text-anchor="end">${number}.</text>
+`;
+  });
 
 export const words = (scene: Scene, y: number, text: string, colour: string): Html => {
   scene.labelWidths.push(boldAdvance(text, 12));
-  return html`<text class="label" x="${scene.width}" y="${tenth(y + 4)}" fill="${colour}">${text}</text>`;
+  return html`<text class="label" x="${scene.labelsAt}" y="${tenth(y + 4)}" fill="${colour}">${text}</text>`;
 };
 
 /** A label is never cut, so one with more characters than this gives way to a shorter one. A tooltip has everything. */

@@ -1,7 +1,7 @@
 /** Selects the part of a run that a space-time diagram shows, and computes where everything goes. */
 import type { Micros } from "../../sdk/core/ids.ts";
 import type { Lane, TracedRun, TraceEvent } from "../../hosts/sim/trace.ts";
-import { advance } from "../figures/font.ts";
+import { advance, boldAdvance } from "../figures/font.ts";
 import { axisOf, type Axis } from "./axis.ts";
 import { bandsOf } from "./faults.ts";
 import { causesOf } from "./steps.ts";
@@ -9,12 +9,18 @@ import { causesOf } from "./steps.ts";
 export interface Scene {
   readonly run: TracedRun;
   readonly axis: Axis;
-  /** The position of each lane, in px from the left. */
+  /** The lanes that are drawn, from left to right. */
+  readonly lanes: readonly Lane[];
+  /** The position of each of those, in px from the left. */
   readonly xs: readonly number[];
   /** The width of the margin. */
   readonly gutter: number;
-  /** The width of the margin and all lanes. The labels begin there. */
+  /** The width of the margin and all lanes. */
   readonly width: number;
+  /** The labels begin here, after the numbers of the steps. */
+  readonly labelsAt: number;
+  /** Maps the first event that is drawn of each step to the step's number in the story. */
+  readonly numbers: ReadonlyMap<number, number>;
   /** The events that have a row for a label. */
   readonly labelled: ReadonlySet<number>;
   /** The widths of the labels that have been written so far. */
@@ -44,25 +50,45 @@ export const windowWidth = 1036;
 /** The room in px for a replica's line and its name. */
 const replicaWidth = 96;
 
+/** The indexes of the events of each step of the story. */
+export type Steps = readonly (readonly number[])[];
+
 /** With a `focus`, the scene has only those events, and the faults since the first of them. Only a scene with few decisions can label them. */
-export const sceneOf = (run: TracedRun, focus?: ReadonlySet<number>, labelsDecisions = focus !== undefined): Scene => {
+export const sceneOf = (
+  run: TracedRun,
+  steps: Steps,
+  focus?: ReadonlySet<number>,
+  labelsDecisions = focus !== undefined,
+): Scene => {
   const { events, replicas } = run;
   const causes = causesOf(events, replicas);
   const { deliveries } = causes;
   // The nodes of `exec:` do not say what a message has caused.
-  const all = run.clientNames === undefined ? causes.matters : events.map(() => true);
-  const matters = focus ? events.map(({ type }, index) => focus.has(index) || ofFaults.has(type)) : all;
-  const [first, end] = focus ? [Math.min(...focus), Math.max(...focus) + 1] : windowOf(events, matters);
+  const all = run.clientNames === undefined ? withInputs(causes.matters, steps, events) : events.map(() => true);
+  const [first, end] = focus ? [Math.min(...focus), Math.max(...focus) + 1] : windowOf(events, all);
+  const involved = lanesIn(
+    events.filter(({ type }, index) => (focus ? focus.has(index) : index < end && (all[index]! || type === "sent"))),
+  );
+  const matters = focus
+    ? events.map(
+        ({ type, lane }, index) => focus.has(index) || (ofFaults.has(type) && (lane < 0 || involved.has(lane))),
+      )
+    : all;
   const shown: number[] = [];
   for (let index = first; index < end; index++) if (matters[index]!) shown.push(index);
   const until = events[end - 1]?.at ?? 0;
   const isLost = (index: number, event = events[index]!): boolean =>
     event.type === "sent" && !deliveries.has(index) && event.due <= until;
+  const numbers = new Map<number, number>();
+  for (const [at, step] of steps.entries()) {
+    const drawn = step.find((index) => matters[index]! && index >= first && index < end);
+    if (drawn !== undefined) numbers.set(drawn, at + 1);
+  }
   const labelled = new Set(
     shown.filter((index) =>
       events[index]!.type === "decided" ? labelsDecisions : hasLabel(run, index, isLost(index), focus !== undefined),
     ),
-  );
+  ).union(numbers);
   const axis = axisOf(
     shown.map((index) => ({ at: events[index]!.at, hasLabel: labelled.has(index) })),
     top + 24,
@@ -71,7 +97,7 @@ export const sceneOf = (run: TracedRun, focus?: ReadonlySet<number>, labelsDecis
   const from = events[first]?.at ?? 0;
   const faulty = bandsOf(run).some((band) => band.until >= from && band.from <= until);
   const gutter = faulty ? gutters.faults : gutters.none;
-  const { xs, width } = lanesOf(focus ? { ...run, clients: 0 } : run, gutter);
+  const { lanes, xs, width } = layoutOf(run, involved, gutter);
   const y = (index: number): number => {
     if (index < first) return top + 8;
     if (index >= end) return axis.height - 8;
@@ -80,9 +106,12 @@ export const sceneOf = (run: TracedRun, focus?: ReadonlySet<number>, labelsDecis
   return {
     run,
     axis,
+    lanes,
     xs,
     gutter,
     width,
+    labelsAt: width + (numbers.size === 0 ? 0 : Math.ceil(boldAdvance(`${steps.length}.`, 12)) + 8),
+    numbers,
     labelled,
     labelWidths: [],
     matters,
@@ -93,6 +122,25 @@ export const sceneOf = (run: TracedRun, focus?: ReadonlySet<number>, labelsDecis
     y,
   };
 };
+
+/** The story also tells steps of which nothing came, and a reader must find each of them in the diagram. */
+const withInputs = (matters: readonly boolean[], steps: Steps, events: readonly TraceEvent[]): boolean[] => {
+  const told = [...matters];
+  for (const [input] of steps) {
+    const event = events[input!]!;
+    told[input!] = true;
+    if (event.type === "delivered") told[event.message] = true;
+  }
+  return told;
+};
+
+/** Returns the lanes that take part in these events. Every replica starts, so that alone is no part. */
+const lanesIn = (events: readonly TraceEvent[]): Set<Lane> =>
+  new Set(
+    events.flatMap((event) =>
+      event.type === "sent" ? [event.lane, event.to] : event.type === "started" && event.at === 0 ? [] : event.lane,
+    ),
+  );
 
 const windowOf = (events: readonly TraceEvent[], matters: readonly boolean[]): [first: number, end: number] => {
   const violation = events.findIndex(({ type }) => type === "violated");
@@ -135,15 +183,19 @@ export const executesMore = (events: readonly TraceEvent[], index: number): bool
 };
 
 /** Lays out one site after another, each with its clients and then its replica. */
-const lanesOf = ({ replicas, clients, clientNames = [] }: TracedRun, gutter: number) => {
+const layoutOf = ({ replicas, clientNames = [] }: TracedRun, involved: ReadonlySet<Lane>, gutter: number) => {
   const clientWidth = Math.ceil(Math.max(20, ...clientNames.map((name) => advance(name, 13)))) + 6;
-  const forClients = Math.ceil(clients / replicas) * clientWidth;
-  const leftOf = (site: number): number => gutter + site * (forClients + replicaWidth);
+  const lanes = [...involved]
+    .filter((lane) => lane >= 0)
+    .sort((a, b) => (a % replicas) - (b % replicas) || Number(a < replicas) - Number(b < replicas) || a - b);
   const xs: number[] = [];
-  for (let replica = 0; replica < replicas; replica++) xs[replica] = leftOf(replica) + forClients + replicaWidth / 2;
-  for (let client = 0; client < clients; client++)
-    xs[replicas + client] = Math.round(leftOf(client % replicas) + (Math.floor(client / replicas) + 0.5) * clientWidth);
-  return { xs, width: leftOf(replicas) };
+  let width = gutter;
+  for (const lane of lanes) {
+    const room = lane < replicas ? replicaWidth : clientWidth;
+    xs[lane] = Math.round(width + room / 2);
+    width += room;
+  }
+  return { lanes, xs, width };
 };
 
 /** Returns, for example, `replica 0`, `client 3`, `partition 1, replica 0` or `manager 2`. */

@@ -84,6 +84,10 @@ export function storyOf(
   return { story, storyNote };
 }
 
+/** Returns the indexes of the events of each step that the story numbers, so that the diagram can have the same numbers. */
+export const numberedSteps = (run: TracedRun, { rttMs }: Drawn): number[][] =>
+  run.places === undefined ? selected(run, rttMs !== undefined)[0].map(({ events }) => events) : [];
+
 function timeText({ at, events }: Step, run: TracedRun): string {
   const { gain } = run.events[events.at(-1)!]!;
   return `at ${clock(at)}${gain === undefined ? "" : ` (${clock(at + gain)} on its clock)`}, `;

@@ -13,8 +13,7 @@ body { max-width: none; }
 .message path { stroke-width: 1.3; }
 .message .cross, .crash circle, .violation circle { stroke: #b00020; fill: #b00020; stroke-width: 2; }
 .focus .message { display: inline !important; }
-.message.client { opacity: .55; }
-.message.client.vote { opacity: 1; }
+.message.client:not(.vote) path { opacity: .55; }
 .message.quiet { opacity: .35; stroke-width: .6; }
 .message:hover path:not(.leader) { stroke-width: 3; }
 .decision { fill: white; stroke: #009e73; stroke-width: 1.5; }
@@ -28,7 +27,8 @@ body { max-width: none; }
 .band { fill: #d55e00; opacity: .6; }
 .diagram path.leader { stroke: #d0d0d0; stroke-width: .6; }
 .violation path { stroke: #b00020; stroke-width: 1.5; opacity: .4; }
-.violation text { font-weight: 700; }
+.violation text, .step { font-weight: 700; }
+.violation :focus { outline: none; }
 .time { fill: #595959; font-variant-numeric: tabular-nums; }
 .tick { stroke: #8a8a8a; }
 .gap rect { fill: #f4f4f4; }

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { messageText } from "../../../src/report/spacetime/labels.ts";
 import { spacetimePage, type Caption } from "../../../src/report/spacetime/page.ts";
+import { numberedSteps, storyOf } from "../../../src/report/spacetime/story.ts";
 import type { TracedRun, TraceEvent } from "../../../src/hosts/sim/trace.ts";
 import { checkTitle } from "../../../src/report/verdict.ts";
 
@@ -39,6 +40,19 @@ const heartbeat = (at: number, place: number): TraceEvent[] => [
 
 const count = (text: string, what: RegExp): number => [...text.matchAll(what)].length;
 
+/** Returns the headings of the lanes, from left to right. */
+const namesIn = (page: string): string[] =>
+  [...page.matchAll(/<text class="name[^"]*" x="(\d+)"[^>]*>([^<]*)/g)]
+    .sort((a, b) => a[1] - b[1])
+    .map(([, , name]) => name);
+
+/** Returns the number of each step, with the first word of the label in its row. */
+const numbered = (part: string): string[] =>
+  Array.from(part.matchAll(/class="step"[^>]* (y="[\d.]+")[^>]*>([^<]*)/g), ([, y, number]) => {
+    const label = new RegExp(`class="label"[^>]* ${y}[^>]*>(\\w*)`).exec(part)?.[1];
+    return label === undefined ? number : `${number} ${label}`;
+  });
+
 describe("a space-time diagram", () => {
   test("marks a traitor, and only that replica", () => {
     const fault = { type: "twin", replica: 1, peers: [2] } as const;
@@ -56,8 +70,8 @@ describe("a space-time diagram", () => {
     for (const word of ["chatter, seed 7", caption.replay, "No check failed"]) expect(page).toContain(word);
   });
 
-  test("has a line for each replica and client, an arrow for what arrived, a cross for what did not", () => {
-    for (const name of ["replica 0", "replica 2", ">c0<", ">c2<"]) expect(page).toContain(name);
+  test("has a line for each replica and client that takes part, an arrow for what arrived, a cross for what did not", () => {
+    expect(namesIn(page)).toEqual(["c0", "replica 0", "replica 1", "replica 2"]);
     expect(count(page, /class="message t0"><title>[^<]*<\/title><path/g)).toBe(2);
     expect(count(page, /class="cross"/g)).toBe(1);
     expect(count(page, /class="message client"/g)).toBe(2);
@@ -112,10 +126,60 @@ describe("a space-time diagram", () => {
     expect(text).toContain("second line</pre>");
   });
 
+  test.each([false, true])("opens at the first violation (a short walk: %s)", (isMinimal) => {
+    const violations = ["ledger", "leaders"].map((check) => ({
+      at: 60_000,
+      lane: 1,
+      type: "violated",
+      check,
+      detail: "",
+    }));
+    const text = spacetimePage(runOf([...put, ...violations]), { ...caption, isMinimal });
+    expect(count(text, /autofocus/g)).toBe(1);
+    expect(/ autofocus>.*failed check: ([^<]*)/.exec(text.split("<details>")[0])[1]).toBe(checkTitle("ledger"));
+  });
+
+  test("leaves out the groups that have no part in the violation, also if one of their replicas crashes", () => {
+    const places = [0, 1, 2].flatMap((group) =>
+      [0, 1].map((replica) => ({ group, replica, node: 2 * group + replica })),
+    );
+    const events: TraceEvent[] = [
+      { at: 5, lane: 2, type: "sent", to: 3, due: 9, name: "accept", content: "" },
+      { at: 7, lane: 0, type: "crashed", lost: 0 },
+      { at: 9, lane: 3, type: "delivered", message: 0 },
+      { at: 9, lane: 3, type: "violated", check: "invariants", detail: "" },
+    ];
+    const [opening, whole] = spacetimePage({ replicas: 6, clients: 1, places, events }, caption).split("<details>");
+    expect(namesIn(opening)).toEqual(["replica 0", "partition 1", "replica 1", "partition 1"]);
+    expect([opening, whole].map((part) => count(part, /class="crash"/g))).toEqual([0, 1]);
+  });
+
+  test("has the numbers of the story, also for a step of which nothing came", () => {
+    const events: TraceEvent[] = [
+      ...put,
+      ...heartbeat(100_000, put.length),
+      { at: 160_000, lane: 0, type: "synced" },
+      { at: 160_000, lane: 0, type: "sent", to: 2, due: 170_000, name: "accept", content: "slot=2" },
+      { at: 170_000, lane: 2, type: "delivered", message: put.length + 4 },
+      { at: 170_000, lane: 2, type: "violated", check: "invariants", detail: "" },
+    ];
+    const [run, drawn] = [runOf(events), { rttMs: [] }];
+    const [opening, whole] = spacetimePage(run, { ...caption, steps: numberedSteps(run, drawn) }).split("<details>");
+    expect(numbered(whole)).toEqual(["1. request", "2. accept", "3. timer", "4. alive", "5. syncs", "6. accept"]);
+    const told = storyOf(run, drawn).story.flatMap((line) => {
+      const [, number, input] = /(\d+\.) at .*?(request|accept|timer|alive|syncs)/.exec(line) ?? [];
+      return number === undefined ? [] : `${number} ${input}`;
+    });
+    expect(numbered(whole)).toEqual(told);
+    expect(numbered(opening).slice(-2)).toEqual(["5.", "6. accept"]);
+  });
+
   test.each([2, 3, 5])("fits a small laptop's window with %i replicas", (replicas) => {
     const started = Array.from({ length: replicas }, (_, lane): TraceEvent => ({ at: 0, lane, type: "started" }));
     const cut: TraceEvent = { at: 10, lane: -1, type: "fault", fault: { type: "cut", from: 0, to: 1 } };
-    const text = spacetimePage({ replicas, clients: replicas, events: [...started, cut] }, caption);
+    const requests = started.map(({ lane }) => ({ ...put[4], lane: replicas + lane, to: lane }));
+    const text = spacetimePage({ replicas, clients: replicas, events: [...started, ...requests, cut] }, caption);
+    expect(namesIn(text)).toHaveLength(2 * replicas);
     expect(Number(/class="diagram" width="(\d+)"/.exec(text)![1])).toBeLessThanOrEqual(1036);
   });
 
