@@ -13,7 +13,7 @@ export const constants = {
   rounds: 20,
   /** A choice that contends for the advice is run with this many seeds, because a run stays on the level at which it began. */
   seeds: 5,
-  /** Runs that leave a question open are repeated once, this many times as long. A figure on its bound stays open at any length. */
+  /** The runs that leave a question open are repeated once, this many times as long. A figure on its bound stays open at any length. */
   longer: 4,
   /** No site completes more than about this many times as many requests as the slowest, because they only cost time. */
   largestRatio: 12,

@@ -8,8 +8,9 @@ import { median } from "../../../bench/result/interval.ts";
 import { unansweredIn, weightOf } from "../../../bench/result/metric.ts";
 import type { RunResult } from "../../../bench/result/result.ts";
 import { extremesOf } from "../../../bench/result/sampling.ts";
+import { areLevel } from "./preference.ts";
 import type { Latency, RankedKind, Statistic } from "./row.ts";
-import { estimateIn } from "./target.ts";
+import { estimateIn, type Goal } from "./target.ts";
 
 export type Mix = Readonly<Record<"conflict" | "reads", number>>;
 
@@ -78,6 +79,18 @@ export function typicalOf(runs: readonly RunResult[], sites: readonly string[]):
 export function upperBoundIn(runs: readonly RunResult[], sites: readonly string[], by: Statistic): number {
   const scoreOf = (run: RunResult): number => measuredIn(run, sites)?.[by] ?? Infinity;
   return Math.max(...runs.map(scoreOf), Math.min(...runs.map((run) => scoreOf(extremesOf(run)[1]))));
+}
+
+/**
+ * Returns the indexes of the runs that are worth repeating with more time. One long run narrows the sampling error, so these are
+ * only the typical run, and those that disagree with it or miss the target.
+ */
+export function doubtfulIn(runs: readonly RunResult[], sites: readonly string[], goal: Goal): number[] {
+  const typical = typicalOf(runs, sites);
+  const scoreOf = (run: RunResult): number => measuredIn(run, sites)?.[goal.by] ?? Infinity;
+  const isDoubtful = (run: RunResult): boolean =>
+    run === typical || !areLevel(scoreOf(run), scoreOf(typical)) || !goal.holdsIn(run);
+  return runs.flatMap((run, index) => (isDoubtful(run) ? index : []));
 }
 
 const rounded = (ms: number): number => Number(ms.toFixed(3));

@@ -6,7 +6,7 @@ import { distinct } from "../../../sdk/core/lists.ts";
 import { type Candidate, withEachLeader } from "./candidates.ts";
 import { constants } from "./constants.ts";
 import { refusalOf } from "./fit.ts";
-import { measuredIn, typicalOf, upperBoundIn } from "./latency.ts";
+import { doubtfulIn, measuredIn, typicalOf, upperBoundIn } from "./latency.ts";
 import { areLevel, type Verdict, worstVerdict } from "./preference.ts";
 import { type RegionLoss, remainingSites, toleratesRegionLoss, type WorstLoss } from "./row.ts";
 import type { Simulations } from "./simulations.ts";
@@ -62,7 +62,7 @@ export async function worstLosses(
   while (simulations.isComplete) {
     const open = losses.flatMap(unsettled);
     if (open.length === 0) return losses.map(summaryOf);
-    await simulations.runLonger(open);
+    await simulations.runLonger(open, (loss) => doubtfulIn(runsOf(loss), sitesOf(loss), goal));
   }
   return [];
 }

@@ -56,16 +56,16 @@ export class Goal {
     if (!this.hasTarget) return "met";
     const verdicts = runs.map((run) => this.#verdictOn(run));
     if (verdicts.includes("missed")) return "missed";
-    return verdicts.includes("met") && runs.every((run) => this.#holdsIn(run)) ? "met" : "open";
+    return verdicts.includes("met") && runs.every((run) => this.holdsIn(run)) ? "met" : "open";
   }
 
   /** Returns the run whose figures explain the verdict. That is the `typical` one, unless only others miss the target. */
   decidingIn(runs: readonly RunResult[], typical: RunResult): RunResult {
     const missIn = (run: RunResult): number => missOf(checkThresholds(this.thresholds, run));
-    return this.#holdsIn(typical) ? runs.reduce((a, b) => (missIn(b) > missIn(a) ? b : a), typical) : typical;
+    return this.holdsIn(typical) ? runs.reduce((a, b) => (missIn(b) > missIn(a) ? b : a), typical) : typical;
   }
 
-  #holdsIn(run: RunResult): boolean {
+  holdsIn(run: RunResult): boolean {
     return checkThresholds(this.thresholds, run).every(({ held }) => held);
   }
 

@@ -148,6 +148,50 @@ test("only contenders get five seeds, and one unlucky seed does not rule a choic
   expect(advice[0]).toContain("leader at us-east-1: 145 ms");
 });
 
+test("a protocol's choices are sifted with one seed, and its best gets five even if it is far behind", async () => {
+  const jobs = [];
+  const atSite = { "us-east-1": 290, "eu-west-1": 270, "ap-northeast-1": 280 };
+  await ranked({}, (job) => {
+    if (job.run.protocol.name !== "raft") return 80;
+    if (!job.plan.scenario) jobs.push(`${job.plan.typed.leader} ${job.run.seed}`);
+    return atSite[job.plan.typed.leader];
+  });
+  expect(jobs.toSorted()).toEqual([
+    "ap-northeast-1 1",
+    ...[1, 2, 3, 4, 5].map((seed) => `eu-west-1 ${seed}`),
+    "us-east-1 1",
+  ]);
+});
+
+test.each([
+  [[97, 98, 96, 99, 95], [1]],
+  [
+    [97, 98, 96, 101, 95],
+    [1, 4],
+  ],
+  [
+    [97, 98, 80, 99, 95],
+    [1, 3],
+  ],
+])("of the open runs %j, only the seeds %j run longer", async (means, longer) => {
+  const flags = flagsOf({
+    sites: "us-east-1,eu-west-1,ap-northeast-1",
+    protocol: ["epaxos"],
+    threshold: ["response.mean<100ms"],
+  });
+  const choice = siteChoiceOf(flags);
+  const jobs = [];
+  const simulate = (more, results) => {
+    jobs.push(...more.filter(({ plan }) => !plan.scenario));
+    const sampling = { mean: [70, 110], p50: [0, null], p99: [0, null] };
+    for (const job of more) results.set(job.index, { ...resultOf(job, () => means[job.run.seed - 1]), sampling });
+    return Promise.resolve(true);
+  };
+  await rank(await plansOf(flags, [], choice, "."), ["log"], "best", simulate, { choice, fitsLength: true });
+  const usual = jobs.find((job) => job.run.seed === 2).plan.duration;
+  expect(jobs.filter(({ plan }) => plan.duration > 3 * usual).map((job) => job.run.seed)).toEqual(longer);
+});
+
 test("the closed forms break a tie before the names do", () => {
   const tie = { target: "met", targetAfterLoss: "met", miss: 0, score: 1, afterLoss: 2, failures: 1, mean: 1 } as const;
   const choices = [4, 3].map((inTheory, order) => ({ ...tie, inTheory, order }));
