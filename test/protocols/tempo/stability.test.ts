@@ -5,7 +5,7 @@ import { Clocks } from "../../../protocols/tempo/clocks.ts";
 import tempo from "../../../protocols/tempo/index.ts";
 import { TempoReplica } from "../../../protocols/tempo/replica.ts";
 import { Stability } from "../../../protocols/tempo/stability.ts";
-import { around, namesOf, types, type Held } from "../stage.ts";
+import { around, namesOf, Stage, types, type Held } from "../stage.ts";
 import { hidden, key, newCluster } from "./support.ts";
 
 const acksTo0: Held = ({ to, message }) => to === 0 && message.type === "proposeAck";
@@ -207,4 +207,21 @@ test("a restart does not visit each of the instances that its snapshot covers", 
   stability.add({ leader: 1, number, key: instanceKey(1, number), command, seq: 2 } as unknown as Instance);
   stability.resume();
   expect(reads).toBeLessThan(100);
+});
+
+// A backup of a lone replica has only what it can execute without its peers.
+test("a replica that restarts alone executes again what it had executed before its last sweep", () => {
+  const cluster = new Stage(tempo, 3, {});
+  for (const coordinator of [0, 1, 2]) {
+    cluster.request(coordinator, key);
+    cluster.deliverAll();
+  }
+  const executed = cluster.executed(2);
+  expect(executed).toHaveLength(3);
+  cluster.pass(2_000_000);
+  cluster.fire(2, "sweep");
+  cluster.drop();
+  cluster.crash(2);
+  cluster.restart(2);
+  expect(cluster.executed(2)).toEqual(executed);
 });

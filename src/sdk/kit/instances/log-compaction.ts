@@ -96,9 +96,13 @@ export class LogCompaction implements CompactableLog {
    * Makes progress durable before it is reported, so that a restarted replica can execute again what it had executed.
    */
   recordExecuted(): void {
+    this.#recordOrder();
+    this.#effects.persist({ type: "executedByAll", upTo: this.executedByAll });
+  }
+
+  #recordOrder(): void {
     if (this.executedInOrder.length > 0)
       this.#effects.persist({ type: "executedInOrder", keys: this.executedInOrder.splice(0) });
-    this.#effects.persist({ type: "executedByAll", upTo: this.executedByAll });
   }
 
   trim(): void {
@@ -135,6 +139,8 @@ export class LogCompaction implements CompactableLog {
   }
 
   sweep(): void {
+    // Reports may be thousands of commands apart, and a replica that is saved alone cannot ask its peers for the order.
+    this.#recordOrder();
     this.drop();
     this.retention.tick();
   }
