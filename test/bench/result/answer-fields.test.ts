@@ -10,7 +10,7 @@ import { flagsOf } from "../../support/flags.ts";
 import { saved } from "../../support/saved.ts";
 import { simulatedResult } from "../../support/simulated-result.ts";
 
-/** Stores a run that lacks the fields, as one of an earlier release does, and returns it with its row "all". */
+/** Stores a run that lacks the fields, as one of an earlier release does, and returns it with its row "all" and the cells of its sites. */
 const stored = async (flags: object) => {
   const short = { protocol: ["raft"], transport: "sim", clients: "1", warmup: "0s", duration: "1s" };
   const result = await simulatedResult(await planOf(flagsOf({ ...short, ...flags }), "."));
@@ -20,11 +20,12 @@ const stored = async (flags: object) => {
   folder.take(0, { result, curves: [], refutation: null });
   folder.writeResults();
   const text = (name: string) => readFileSync(join(path, name), "utf8");
-  const [names, all] = text("runs.csv")
+  const [names, all, ...sites] = text("runs.csv")
     .split("\n")
     .map((line) => line.replaceAll(/"[^"]*"/g, "").split(","));
   const row = Object.fromEntries(names.map((name, at) => [name, all[at]]));
-  return { run: JSON.parse(text("result.json")).runs[0], row };
+  const ofSites = (name: string) => sites.filter(({ length }) => length > 1).map((cells) => cells[names.indexOf(name)]);
+  return { run: JSON.parse(text("result.json")).runs[0], row, ofSites };
 };
 
 test("siteMean gives each site the same weight, and a run without faults has not stopped", async () => {
@@ -43,6 +44,7 @@ test.each([
 ])("after the replicas %j of three have paused, stopped is %s", async (replicas, stopped) => {
   const steps = replicas.map((replica) => ({ at: "500ms", pause: { replica, for: "3s" } }));
   const scenario = saved(JSON.stringify({ name: "pauses", steps }), "pauses.json");
-  const { run, row } = await stored({ topology: "even-20ms", replicas: "3", duration: "4s", scenario });
+  const { run, row, ofSites } = await stored({ topology: "even-20ms", replicas: "3", duration: "4s", scenario });
   expect([run.stopped, row.stopped]).toEqual([stopped, String(stopped)]);
+  expect(ofSites("stopped")).toEqual(["", "", ""]);
 });
