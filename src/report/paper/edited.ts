@@ -52,9 +52,17 @@ async function picturesOf(spec: TopLevelSpec, warnings: Set<string>) {
   if (errors.length > 0) throw new Error(errors[0]);
   const { width, height } = sizeOf(svg);
   if (Math.max(width, height) > largest) throw new Error(`it has ${width} × ${height} px; allowed: ${largest} each`);
+  for (const font of otherFontsIn(svg))
+    warnings.add(`only the SVG has the font "${excerpt(font)}"; the PNG and the PDF use Inter`);
   const printed = await inOurFont(spec, svg, log);
   return { svg, png: await toPng(printed), pdf: await toPdf(printed) };
 }
+
+/** Only the first font of a list counts. Vega asks for `sans-serif` if the file names none, and Inter is one. */
+const otherFontsIn = (svg: string): string[] =>
+  Array.from(svg.matchAll(/<text [^>]*font-family="([^",]*)/g), ([, font]) =>
+    font!.replaceAll(/&quot;|'/g, "").trim(),
+  ).filter((font) => !/^(?:Inter|sans-serif)$/i.test(font));
 
 /** Vega-Lite's own errors for a missing or unknown mark say neither what is wrong nor where. */
 function checkMarks(view: unknown, path: Path, locationOf: (path: Path) => string): void {

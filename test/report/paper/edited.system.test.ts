@@ -8,6 +8,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { drawSpecFile } from "../../../src/report/paper/edited.ts";
 import { UsageError } from "../../../src/sdk/core/errors.ts";
 import { leaveResult } from "../../support/result-folder.ts";
+import { notices } from "../../support/saved.ts";
 import { runCommand } from "../../support/terminal.ts";
 import { isValidSpec } from "../../support/vega-schema.ts";
 import { resultOf, run } from "../fixture.ts";
@@ -61,6 +62,17 @@ test("a file of plots/ gives the same SVG and PNG, also with a byte order mark a
   const { code, stdout, stderr } = await paxbench("report copy.vl.json --json");
   expect([code, stderr, JSON.parse(stdout).files]).toEqual([0, "", ["copy.svg", "copy.png", "copy.pdf"]]);
   expect(pictures("copy").slice(0, 2)).toEqual(["svg", "png"].map((ending) => read(`r/plots/latency-cdf.${ending}`)));
+});
+
+test.each([
+  [undefined, []],
+  ["Inter, serif", []],
+  ["Times New Roman", ["Times New Roman"]],
+  ['"Times New Roman", Inter', ["Times New Roman"]],
+])("a figure with the font %j gets a notice for each of %j", async (font, named) => {
+  const told = notices();
+  await draw({ ...bars, config: { font } });
+  expect(told).toEqual(named.map((name) => expect.stringContaining(`"${name}"`)));
 });
 
 test("the next report keeps edited files under another name, says so, and leaves copies alone", async () => {
