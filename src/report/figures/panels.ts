@@ -61,9 +61,9 @@ export function panels(rows: readonly object[], grid: Grid, medium: Medium, plot
     spacing: gapIn(medium),
     spec: { width, height, ...plot(fitted(y, [], height)) },
     resolve: {
-      scale: { x: ownAxis === undefined ? "shared" : "independent", y: y.axis.values ? "shared" : "independent" },
+      scale: { x: ownAxis === undefined ? "shared" : "independent", y: "shared" },
       // A shared axis would also be drawn below the empty places of the last row.
-      ...((shown.length % columns !== 0 || !y.axis.values) && { axis: { x: "independent" } }),
+      ...(shown.length % columns !== 0 && { axis: { x: "independent" } }),
     },
   };
   return { body: body as TopLevelSpec, parts };
@@ -74,7 +74,7 @@ const titleLines = ({ axis }: Axis, length: number): string[] => wrap(axis.title
 
 /** Returns the axis with this title. If it is logarithmic and its labels would touch, it keeps the powers of ten. */
 function fitted(y: Axis, title: string[], height: number): Drawn {
-  const { values = [] } = y.axis;
+  const { values } = y.axis;
   const powers = values.filter((value) => Number.isInteger(Math.log10(value)));
   const isCrowded = y.scale.type === "log" && height / (values.length - 1) < 16 && powers.length > 1;
   return { ...y, axis: { ...y.axis, title, ...(isCrowded && { values: powers }) } };

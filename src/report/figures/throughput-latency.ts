@@ -20,7 +20,7 @@ import { withGaps, withStopsNamed } from "../series/plotted.ts";
 import { valuesAsLines } from "../series/coloured.ts";
 import { latencyOf } from "../../bench/result/metric.ts";
 import { quantiles } from "./commit-execute-lines.ts";
-import { axisOver, fractionOf, rangeOver } from "./value-axis.ts";
+import { axisOver, fractionOf, rangeOf } from "./value-axis.ts";
 
 /** If saturation multiplies the latency by more than this, a linear axis would hide the latencies before it. */
 const wideLatencies = 15;
@@ -42,17 +42,17 @@ export function throughputLatency(axis: string, whole: Setting, medium: Medium):
   const few = withStopsNamed(valuesAsLines(thinned(whole, keysIn(whole, key), mostRows), key));
   const { all, names } = pointsOver(key, few);
   // A logarithmic axis would shrink the differences at saturation, which this figure is about.
-  const across = rangeOver(
-    all.map(({ quantile, throughput, to }) => [quantile, throughput, to]),
+  const across = rangeOf(
+    all.flatMap(({ throughput, to }) => [throughput, to]),
     Infinity,
   );
-  const latencies = all.map(({ quantile, latency, low, high }) => [quantile, latency, low, high] as const);
-  const up = rangeOver(latencies, wideLatencies);
+  const latencies = all.flatMap(({ latency, low, high }) => [latency, low, high]);
+  const up = rangeOf(latencies, wideLatencies);
   const [series, setting] = [seriesOf(all, few), withGaps(few, p99Measure.of)];
   const { points, notes: shared } = inTurns(all, ({ quantile, load, throughput, latency }) => ({
     panel: quantile,
     at: load,
-    shares: [fractionOf(across, throughput, quantile), fractionOf(up, latency, quantile)],
+    shares: [fractionOf(across, throughput), fractionOf(up, latency)],
   }));
   const steps = distinct(points.map((point) => point.load));
   if (steps.length < 2) return null;
@@ -63,7 +63,6 @@ export function throughputLatency(axis: string, whole: Setting, medium: Medium):
     field: "quantile",
     names,
     series: few.series,
-    ...(across.tops && { ownAxis: 45 }),
     ...layoutOf(names.length, medium),
     y: axisOver("latency", axisTitle(anyLatency, setting), up),
   };

@@ -20,8 +20,6 @@ const maxSteps = 7;
 export interface Range {
   readonly logarithmic: boolean;
   readonly ticks: readonly number[];
-  /** If this is set, each panel has a linear axis of its own, up to about this value. */
-  readonly tops?: ReadonlyMap<string, number>;
 }
 
 /** Returns a range that covers `values`: linear from zero, or logarithmic if their ratio exceeds `most`. */
@@ -38,18 +36,6 @@ export function rangeOf(values: Iterable<number>, most = logarithmicFrom): Range
     : { logarithmic: false, ticks: even(high || 1) };
 }
 
-/** Returns a range for the values of several panels. They share no linear axis of which one would use less than half. */
-export function rangeOver(panels: readonly (readonly [name: string, ...values: number[]])[], most?: number): Range {
-  const range = rangeOf(
-    panels.flatMap(([, ...values]) => values),
-    most,
-  );
-  const tops = new Map<string, number>();
-  for (const [name, ...values] of panels) tops.set(name, Math.max(tops.get(name) ?? 0, ...values));
-  const isSqueezed = [...tops.values()].some((top) => top > 0 && top < Math.max(...tops.values()) / 2);
-  return isSqueezed && !range.logarithmic ? { ...range, tops } : range;
-}
-
 /** Returns a range that covers `ratios` and some room on both sides of 1. */
 export function ratioRange(ratios: readonly number[]): Range {
   const [low, high] = [Math.min(0.95, ...ratios), Math.max(1.05, ...ratios)];
@@ -58,8 +44,8 @@ export function ratioRange(ratios: readonly number[]): Range {
     : { logarithmic: false, ticks: even(high, low) };
 }
 
-export function fractionOf({ logarithmic, ticks, tops }: Range, value: number, panel = ""): number {
-  const [low, high] = [ticks[0]!, tops?.get(panel) || ticks.at(-1)!];
+export function fractionOf({ logarithmic, ticks }: Range, value: number): number {
+  const [low, high] = [ticks[0]!, ticks.at(-1)!];
   const share = logarithmic
     ? Math.log(Math.max(value, low) / low) / Math.log(high / low)
     : (value - low) / (high - low);
@@ -85,21 +71,22 @@ export function tailAxis(field: string, title: string, values: readonly number[]
 }
 
 export function axisOver(field: string, title: string, range: Range, format = ",~r") {
-  const { logarithmic, ticks, tops } = range;
+  const { logarithmic, ticks } = range;
   return {
     field,
     type: "quantitative" as const,
     axis: {
-      title: title + (logarithmic ? ", log\u00a0scale" : tops ? ", scales\u00a0differ" : ""),
-      ...(!tops && { values: [...ticks] }),
-      tickCount: tops ? 5 : ticks.length,
+      title: title + (logarithmic ? ", log\u00a0scale" : ""),
+      values: [...ticks],
+      tickCount: ticks.length,
       labelOverlap: logarithmic ? ("greedy" as const) : ("parity" as const),
       labelExpr: labelled(format),
     },
     // A logarithmic axis has no zero, so zeros are clamped to its lower end.
     scale: {
       type: logarithmic ? ("log" as const) : ("linear" as const),
-      ...(tops ? { zero: true } : { domain: [ticks[0]!, ticks.at(-1)!], nice: false }),
+      domain: [ticks[0]!, ticks.at(-1)!],
+      nice: false,
       clamp: logarithmic,
     },
   };

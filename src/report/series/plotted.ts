@@ -44,7 +44,7 @@ export function plotted(setting: Setting): Setting | null {
   return { ...setting, series, runs: setting.runs.filter((run) => shown.has(run)), omissions };
 }
 
-/** A line cannot show that its series stopped serving, so its label says so. */
+/** A curve or a bar of the requests that were answered cannot show that its series stopped serving, so its label says so. */
 export function withStopsNamed(setting: Setting): Setting {
   const series = setting.series.map((one) => {
     const stops = one.runs.filter(({ result }) => outageIn(result)).length;

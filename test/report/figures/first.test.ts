@@ -82,15 +82,17 @@ test.each([
   expect([/\(ms\), log.scale/.test(spec), /\(ops\/s\), log.scale/.test(spec)]).toEqual([isLogarithmic, isLogarithmic]);
 });
 
-test.each([
-  [900, "shared"],
-  [200, "independent"],
-])("beside 1,000 ops/s, a panel with %i has a %s axis from zero", simulation, async (rate, scale) => {
-  const runsAt = ({ valueBytes }) =>
-    [0, 1].map((id) => run(id, { throughputOpsPerSec: valueBytes === 16 ? 1000 : rate }));
-  const [{ spec }] = figuresOf(sweep({ clients: [1, 2], valueBytes: [16, 4096] }, runsAt, "throughput"));
+const slowerIfLarge = ({ valueBytes }) =>
+  [0, 1].map((id) => run(id, { throughputOpsPerSec: valueBytes === 16 ? 1000 : 200 }));
+
+test("panels share their axes, even if one has a fifth of the other's throughput", simulation, async () => {
+  const figures = figuresOf(sweep({ clients: [1, 2], valueBytes: [16, 4096] }, slowerIfLarge, "throughput"));
+  const [{ spec }, curves] = ["throughput", "latency-over-throughput"].map((kind) =>
+    figures.find(({ name }) => name === `${kind}-by-clients`),
+  );
+  for (const { resolve } of [spec, curves.spec]) expect(resolve.scale).toEqual({ x: "shared", y: "shared" });
   const svg = await toSvg(spec);
-  expect([spec.resolve.scale.y, svg.match(/>0</g).length]).toEqual([scale, scale === "shared" ? 1 : 2]);
+  expect(svg.match(/>0</g)).toHaveLength(1);
   expect(svg).toMatch(/>16-byte values<.*>4 KiB values</s);
 });
 
@@ -113,6 +115,24 @@ test("a protocol that stopped serving has no bar, and says so", () => {
   expect(new Set(spec.data.values.map(({ series }) => series))).toEqual(
     new Set(["Protocol A", "Protocol B (stopped)"]),
   );
+});
+
+test("the latencies of a protocol that stopped serving say so, because they are only those of its replies", () => {
+  const events = [{ atMs: 1000, fault: { type: "crash", replica: 0 } }];
+  const timeline = { windowMs: 1000, completed: [500, 0, 0, 0, 0, 0, 0, 0, 0, 0] };
+  const runsAt = ({ scenario }) =>
+    [0, 1].map((id) =>
+      run(id, { scenario, faults: { ...faults, events }, ...(id === 1 && scenario === "b" && { timeline }) }),
+    );
+  const sections = sectionsOf(sourceOf(sweep({ scenario: ["a", "b"] }, runsAt).result));
+  for (const kind of ["latency-cdf", "latency-by-site"]) {
+    const own = sections.map(({ figures }) => figures.find(({ name }) => name.startsWith(kind)));
+    expect(own.map((figure) => metaOf(figure).series.map(({ label }) => label))).toEqual([
+      ["Protocol A", "Protocol B (stopped in 1 of 2 runs)"],
+      ["Protocol A", "Protocol B"],
+      ["Protocol A", "Protocol B (stopped)"],
+    ]);
+  }
 });
 
 const shownOf = (source) => figuresOf(source).flatMap(({ name, isShown }) => (isShown ? name : []));
