@@ -4,11 +4,11 @@ import { sweptSettings } from "../../../src/report/series/families.ts";
 import { styleOf, stylesOf, valueColours } from "../../../src/report/series/style.ts";
 import { figuresOf, resultOf, run, sourceOf } from "../fixture.ts";
 
-const values = { mix: ["c", "a", "b"], replicas: [1, 5], clients: [1, 10, 30] };
+const values = { mix: ["c", "a", "b"], replicas: [1, 5], clients: [1, 10, 30], order: ["slow", "fast"] };
 
 /** Each run has its own throughput, which is highest for the last mix. */
-const throughputAt = (protocol, { mix = "c", replicas, clients = 0 }) =>
-  1000 * (1 + values.mix.indexOf(mix)) + 100 * protocol + 10 * replicas + clients / 10;
+const throughputAt = (protocol, { mix = "c", replicas = 3, clients = 0, order }) =>
+  1000 * (1 + values.mix.indexOf(mix)) + 100 * protocol + 10 * replicas + clients / 10 + (order === "fast" ? 500 : 0);
 
 const swept = ([first, second], protocols) => {
   const points = values[first].flatMap((a) => values[second].map((b) => ({ [first]: a, [second]: b })));
@@ -64,11 +64,19 @@ test("the settings of one protocol are lines of one panel, and the figure names 
   expect(figureOf(swept(["clients", "replicas"], [0, 1]), "throughput-by-clients").spec.facet.sort).toEqual(sizes);
 });
 
-test("the table of one protocol has its settings in the typed order", () => {
-  const source = swept(["mix", "replicas"], [0]);
-  const [{ settings }] = sweptSettings([source], stylesOf(source.result.runs));
-  const { cells } = answerTo({ measure: "throughput" }, settings[0], "replicas").parts[0].table;
-  expect(cells.slice(1).map(([name]) => name)).toEqual(loads.map((one) => `${run(0).title} with ${one}`));
+const named = (setting) => `${run(0).title} with ${setting}`;
+
+test.each([
+  [["mix", "replicas"], sizes, "5 replicas"],
+  [["replicas", "mix"], loads, "Load B"],
+  [["mix", "clients"], loads, "Load B"],
+  [["mix", "order"], ["order=slow", "order=fast"], "order=fast"],
+])("over %j, the answer of one protocol compares what the colours do, in the typed order", (keys, colours, best) => {
+  const source = swept(keys, [0]);
+  const [{ key, settings }] = sweptSettings([source], stylesOf(source.result.runs));
+  const [{ table, sentences }] = answerTo({ measure: "throughput" }, settings[0], key).parts;
+  expect(table.cells.slice(1).map(([name]) => name)).toEqual(colours.map(named));
+  expect(sentences[0].stretch[0].best[0].name).toBe(named(best));
 });
 
 test("no protocol has the colour of a value", () => {
