@@ -73,13 +73,10 @@ function checkMargins(text, ratios) {
   expect(Number(risen)).toBeGreaterThanOrEqual(Number(first));
   const margins = ratios.map((own) => own.map((ratio) => (unit === "%" ? 100 * Math.abs(ratio - 1) : ratio)));
   const step = unit === "%" ? 1 : 0.1;
-  // The ends of the range are the smallest and the largest margin, rounded outwards.
+  // The ends of the range are the smallest and the largest margin, rounded to the nearest.
   const [least, most] = [Math.min(...margins.flat()), Math.max(...margins.flat())];
   const [low, high] = [Math.min(first, last), Math.max(first, last)];
-  for (const outwards of [least - low, high - most]) {
-    expect(outwards).toBeGreaterThanOrEqual(-step / 2 - 1e-9);
-    expect(outwards).toBeLessThan(step + 1e-9);
-  }
+  for (const error of [least - low, high - most]) expect(Math.abs(error)).toBeLessThanOrEqual(step / 2 + 1e-9);
   const rises = margins.slice(1).map(([margin], at) => margin - margins[at][0]);
   if (text.includes("falling to")) expect(Math.max(...rises)).toBeLessThan(step);
   else if (low < high) expect(Math.max(...rises, 0) > 0 || rises.every((rise) => rise === 0)).toBe(true);

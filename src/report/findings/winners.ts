@@ -42,9 +42,9 @@ export function winnersOf(standing: Standing): Winners {
 const leadText = (ratio: number): string =>
   ratio >= 2 ? `${range([ratio], 0.1)}×` : `${ratio < 1 ? "−" : "+"}${range([100 * Math.abs(ratio - 1)])} %`;
 
-/** Explains what these cells have. */
-export const keyOfMap = (all: readonly Standing[]): string[] => [
-  ...(all.some((one) => leadIn(one) !== null) ? ["Numbers give the difference from the next best."] : []),
+/** Explains what these cells have. `leads` is the word for their differences from the next best. */
+export const keyOfMap = (all: readonly Standing[], leads = "Numbers"): string[] => [
+  ...(all.some((one) => leadIn(one) !== null) ? [`${leads} give the difference from the next best.`] : []),
   ...(all.some(({ best, behind }) => best.length > 1 && behind.length > 0)
     ? [`The protocols in one cell are level, or ${undecidedText(all.flatMap(reasonsIn))}.`]
     : []),

@@ -108,18 +108,20 @@ function cellOf(measure: Metric["measure"], name: string, standing: Standing): s
 /** The map has a row for each panel, and a column for each value of the key. */
 export function mapTable(metric: Metric, all: readonly Standing[]): AnswerTable {
   const points = all.map(({ point }) => point);
+  const { unit } = metric.measure;
   const axis = byValue(points).map(([point]) => point!);
   const cellAt = (panel: string, x: Point["x"]): string => {
     const standing = all.find(({ point }) => point.panel === panel && point.x === x);
     if (standing === undefined) return "–";
     const { who, lead, signs } = winnersOf(standing);
-    return phrase(who, lead) + signs;
+    const value = who && standing.best[0] ? valueText(standing.best[0]) : "";
+    return phrase(who, value, lead && `(${lead})`) + signs;
   };
   const rows = byPanel(points).map(([first]) => [first!.settings, ...axis.map(({ x }) => cellAt(first!.panel, x))]);
   return {
-    title: `Who has the ${metric.best} ${nounInTable(metric, runsAt(points))}, by ${titleOf(axis[0]!.key!, runsAt(points))}`,
+    title: `Who has the ${metric.best} ${nounInTable(metric, runsAt(points))}${unit && ` in ${unit}`}, by ${titleOf(axis[0]!.key!, runsAt(points))}`,
     cells: [["", ...axis.map(headingOf)], ...rows],
-    notes: keyOfMap(all),
+    notes: keyOfMap(all, "Brackets"),
     words: true,
   };
 }
