@@ -112,7 +112,7 @@ export function groupedBars(bars: readonly Bar[], chart: BarChart, medium: Mediu
       labelOverlap: false,
     },
   };
-  const lowest = (1.5 * chart.y.axis.values!.at(-1)!) / height;
+  const lowest = (1.5 * chart.y.axis.values.at(-1)!) / height;
   const whiskered = [{ filter: "datum.high > datum.low" }];
   const size = Math.min(56, Math.max(24, bar ** 2 * 0.8));
   const grid = { field: "panel", names, columns, width, height };

@@ -12,7 +12,7 @@ export default {
     const replica = sequencer.create(env, effects);
     return {
       ...replica,
-      onRead: replica.onRequest,
+      onRead: (given) => replica.onRequest(given),
       onTimer() {
         effects.broadcast(env.everyone, { type: "time", now: env.now });
         replica.onTimer();

@@ -156,7 +156,7 @@ test("a protocol's choices are sifted with one seed, and its best gets five even
     if (!job.plan.scenario) jobs.push(`${job.plan.typed.leader} ${job.run.seed}`);
     return atSite[job.plan.typed.leader];
   });
-  expect(jobs.toSorted()).toEqual([
+  expect(jobs.toSorted((a, b) => a.localeCompare(b))).toEqual([
     "ap-northeast-1 1",
     ...[1, 2, 3, 4, 5].map((seed) => `eu-west-1 ${seed}`),
     "us-east-1 1",
