@@ -248,5 +248,6 @@ test.each([
   const simulate = vi.fn<Simulate>(scaled(await byClosedForm(plan, ["log"]), () => 1, changes));
   const candidates = await candidatesOf([plan], ["log"], new Goal("mean", plan.thresholds), undefined, undefined);
   await new Simulations(simulate, 1).run(candidates);
-  expect(simulate).toHaveBeenCalledTimes(times);
+  const jobs = simulate.mock.calls.flatMap(([some]) => some);
+  expect(jobs.filter((job) => job.run.seed === plan.seed)).toHaveLength(times * candidates.length);
 });
