@@ -19,7 +19,7 @@ beforeAll(() => {
 describe("paxbench fuzz", () => {
   it("tests several protocols in turn, each with its own options, and fails if any does", async () => {
     const { code, stdout } = await paxbench(
-      "fuzz -p hearsay.mjs,r=raft --set r.preVote=true --seeds 1 --out both --json",
+      "fuzz -p hearsay.mjs,r=raft --set r.preVote=true --seeds 1 --mode time --duration 2s --commands 5 --out both --json",
     );
     const [broken, sound] = JSON.parse(stdout).results;
     expect(code).toBe(1);

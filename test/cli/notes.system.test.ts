@@ -9,7 +9,7 @@ const folder = mkdtempSync(join(tmpdir(), "paxbench-notes-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 const paxbench = (line: string) => runCommand(line.split(" "), folder);
-const quick = "-p epaxos --transport sim --clients 2 --duration 2s --warmup 0 --no-report";
+const quick = "-p epaxos --transport sim --clients 2 --duration 2s --warmup 0 --repeat 1 --no-report";
 
 test("every output names the missing slow path, moving clients and the site that misses a pooled bound", async () => {
   const { code, stdout } = await paxbench(

@@ -6,7 +6,7 @@ import { expectRefusal } from "../support/refusal.ts";
 import { folderWith } from "../support/saved.ts";
 import { runCommand } from "../support/terminal.ts";
 
-const ranking = "rank -p raft --topology even-2ms --replicas 3 --clients 1 --duration 100ms --set diskSync=5ms";
+const ranking = "rank -p raft --topology even-200ms --replicas 3 --clients 1 --duration 1s --set diskSync=5ms";
 
 test("rank syncs the disks that an option describes", async () => {
   const { stdout } = await runCommand(`${ranking} --json`.split(" "), folderWith());

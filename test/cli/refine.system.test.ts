@@ -35,7 +35,7 @@ it("only a panel that has a crossing gets points, with whole numbers and every s
 it("a sweep over times gets points with a unit", async () => {
   const flags = "-p raft,epaxos --transport sim --replicas 5 --conflict 1 --clients 1 --warmup 500ms --duration 2s";
   // With long pauses the clients' commands rarely meet, so EPaxos stays on its fast path.
-  const { runs } = await sweep(`${flags} --topology even-10ms --set think=0ms,0.1s --refine --out times`);
+  const { runs } = await sweep(`${flags} --topology even-10ms --set think=0ms,0.1s --repeat 1 --refine --out times`);
   const added = runs.filter(({ refined }) => refined);
   expect(added.length).toBeGreaterThan(0);
   expect(added.map(({ varied }) => varied.think)).toEqual(added.map(({ options }) => `${options.think}ms`));
@@ -46,7 +46,7 @@ it("a finished sweep can be refined, unless its files have changed", async () =>
   const write = (crash: number) =>
     writeFileSync(file, JSON.stringify({ name: "crash", steps: [{ at: "1ms", crash }] }));
   write(1);
-  await sweep(`${pair} --topology even-20ms --scenario ${file} --vary conflict=0,1 --out later`);
+  await sweep(`${pair} --topology even-20ms --scenario ${file} --vary conflict=0,1 --repeat 1 --out later`);
   write(2);
   expectRefusal(await attempt("--resume later --refine"), "--refine");
   write(1);

@@ -26,7 +26,7 @@ const expectRefused = async (words: string, subject: string) => expectRefusal(aw
 
 describe("shards of a sweep", () => {
   const sweep =
-    "sweep --plan asked.yaml -p raft,epaxos --transport sim --duration 200ms --warmup 0s --clients 2 --history";
+    "sweep --plan asked.yaml -p raft,epaxos --transport sim --duration 200ms --warmup 0s --clients 2 --set think=5ms --repeat 1 --history";
 
   beforeAll(async () => {
     writeFileSync(
@@ -90,8 +90,9 @@ describe("shards of fuzz", () => {
   });
 
   it("that are missing leave the verdict open, and other folders are refused", async () => {
-    expect((await paxbench("fuzz -p raft --seeds 1 --shard 1/2 --out one")).code).toBe(0);
-    expect((await paxbench("fuzz -p raft --seeds 1 --shard 2/2 --out none")).code).toBe(0);
+    const campaign = "fuzz -p raft --seeds 1 --mode time --duration 2s --commands 5";
+    expect((await paxbench(`${campaign} --shard 1/2 --out one`)).code).toBe(0);
+    expect((await paxbench(`${campaign} --shard 2/2 --out none`)).code).toBe(0);
     const { code, stderr } = await paxbench("report none --out half");
     expect(code).toBe(3);
     expectMessage(stderr, "1 of 2");

@@ -16,7 +16,7 @@ test("a sweep is read without its protocol, its place and its line ends, and its
   const at = (name: string) => join(home, name);
   cpSync(new URL("../../protocols/raft", import.meta.url), at("mine"), { recursive: true });
   const flags =
-    "--transport sim --vary records=10,20 --workload ycsb --duration 200ms --warmup 0 --clients 1 --costs even --threshold response.p99<1s";
+    "--transport sim --vary records=10,20 --workload ycsb --duration 200ms --warmup 0 --clients 1 --set think=5ms --repeat 1 --costs even --threshold response.p99<1s";
   const made = await paxbench([
     "sweep",
     "-p",
