@@ -74,7 +74,7 @@ test.each([
   [{ implied: true, unmeasured: true }, "unknown", 0.5, "behind"],
   [{ implied: true, unmeasured: true }, "network", 1, "behind"],
   [{ implied: true }, "replica", 1, "behind"],
-  [{ unmeasured: true }, "replica", 1, "behind"],
+  [{ unmeasured: true }, "replica", 1, "unmeasured"],
 ])("with the costs %j, the limit %s and a CPU at %d, a fifth of the throughput is %s", (costs, by, cpu, verdict) => {
   const of = (protocol, marks) =>
     sampleOf(throughputMeasure, [
