@@ -29,6 +29,18 @@ test.each([
   expect(warnings.filter(({ rule }) => rule === "lagging" || rule === "noop")).toEqual([]);
 });
 
+test.each(["raft", "chain"])("the clients of %s do not repeat requests that wait for a CPU", slow, async (protocol) => {
+  const flags = { costs: "chain-osdi04", rate: undefined, clients: "60", duration: "10s" };
+  const [usual, patient] = [
+    await overloaded(protocol, flags),
+    await overloaded(protocol, { ...flags, set: ["requestTimeout=600000"] }),
+  ];
+  expect(usual.latencyMs.response.p99).toBeGreaterThan(2000);
+  expect(usual.latencyMs).toEqual(patient.latencyMs);
+  // The chain suspects its busy head, and clients repeat their requests at the new one.
+  expect(usual.warnings.some(({ rule }) => rule === "timeouts")).toBe(protocol === "chain");
+});
+
 test("replicas that never work off their queues leave the checks undecided", slow, async () => {
   const result = await overloaded("raft", { ...replacement, duration: "40s" });
   expect(result.violations).toEqual([]);
