@@ -31,7 +31,7 @@ export class Preparation {
     for (let before = -1; !isOver();) {
       const done = this.#sum("done");
       if (done === before)
-        throw new Error(`of what the workload wants to be there, nothing was answered within ${limit / second} s`);
+        throw new Error(`the workload's records could not be loaded, as no write was answered in ${limit / second} s`);
       before = done;
       await waiter.until(() => isOver() || this.#sum("done") > before, limit);
     }
