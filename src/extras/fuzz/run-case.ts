@@ -15,7 +15,8 @@ import { isTreachery, type FaultCounts, type Step } from "../../cluster/faults/s
 import { withoutNoOp } from "../../cluster/group/checks.ts";
 import { Layout } from "../../cluster/group/layout.ts";
 import { Coverage } from "../../hosts/sim/coverage.ts";
-import { FloodError, simulate, type SimulationOutcome } from "../../hosts/sim/simulation.ts";
+import { FloodError } from "../../hosts/sim/floods.ts";
+import { simulate, type SimulationOutcome } from "../../hosts/sim/simulation.ts";
 import type { Trace } from "../../hosts/sim/trace.ts";
 import type { SimulationHooks } from "../../hosts/sim/world.ts";
 import { outlastsLoss, quorumOf } from "../walk/tolerance.ts";
