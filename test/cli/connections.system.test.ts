@@ -3,7 +3,7 @@ import { mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { afterAll, describe, expect, onTestFinished, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { clusterOf, NodeProcess, until, written } from "../support/cluster.ts";
 import { runCommand } from "../support/terminal.ts";
 import { sampled } from "../support/wide.ts";
@@ -48,7 +48,10 @@ describe.runIf(process.platform === "linux")("on a running cluster", () => {
 
   test("clients follow a new leader over TLS", async () => {
     const { file, replicas } = await startCluster({ tls });
-    const result = run(`--cluster ${file} --clients 20 --set ask=leader`, { replies: 100, afterFile: "killed" });
+    const result = run(`--cluster ${file} --clients 20 --set ask=leader --set think=20ms`, {
+      replies: 100,
+      afterFile: "killed",
+    });
     await until(() => String(fifties(replicas)) === "1,0,0" && replicas[0].writes > 3000);
     await replicas[0].end("SIGKILL");
     await until(() => fifties(replicas.slice(1)).includes(1));
@@ -57,24 +60,28 @@ describe.runIf(process.platform === "linux")("on a running cluster", () => {
   });
 });
 
-test.each(["shared", "per-client"])(
-  "a run with %s connections ends if its clients cannot reach the leader",
-  async (kind) => {
+describe("if its clients cannot reach the leader", () => {
+  let file: string;
+  let nodes: NodeProcess[] = [];
+  afterAll(() => Promise.all(nodes.map((node) => node.end("SIGKILL"))));
+  beforeAll(async () => {
     const { replicas, ...rest } = await clusterOf(4, 1);
-    const file = written(folder, "reachable.yaml", { ...rest, replicas: replicas.slice(0, 3) });
+    file = written(folder, "reachable.yaml", { ...rest, replicas: replicas.slice(0, 3) });
     // Nothing listens at the fourth address.
     const ofLoad = written(folder, "unreachable.yaml", { ...rest, replicas: [replicas[3], ...replicas.slice(1, 3)] });
-    const nodes = [...[0, 1, 2].map((id) => new NodeProcess("replica", id, file)), new NodeProcess("load", 0, ofLoad)];
-    onTestFinished(() => Promise.all(nodes.map((node) => node.end("SIGKILL"))));
+    nodes = [...[0, 1, 2].map((id) => new NodeProcess("replica", id, file)), new NodeProcess("load", 0, ofLoad)];
     await Promise.all(nodes.map((node) => node.listening()));
+  });
+
+  test.each(["shared", "per-client"])("a run with %s connections ends", async (kind) => {
     const flags = `--cluster ${file} --set connections=${kind} --set ask=leader --duration 500ms --no-report`;
     const { code, stderr } = await runCommand(["run", ...flags.split(" ")], folder);
     expect([code, stderr]).toEqual([2, expect.stringMatching(/^paxbench: .*connect to node 0 at .*ECONNREFUSED.*\n$/)]);
-  },
-);
+  });
+});
 
 sampled(test, [
-  "-p raft --set ask=leader --scenario leader-crash --set think=20ms",
+  "-p raft --set ask=leader --scenario leader-crash --set think=100ms",
   "-p epaxos --rate 300 --set generators=2",
   "-p chain --set think=5ms",
   "-p swiftpaxos --set think=5ms",

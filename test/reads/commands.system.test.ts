@@ -58,7 +58,7 @@ const text = (file: string): string => readFileSync(join(folder, "kinds", file),
 
 test("a sweep over kinds of read says what each costs", async () => {
   await paxbench(
-    "sweep -p raft --transport sim --topology even-20ms --clients 1 --set reads=1 --duration 1s --vary readBy=index,quorum --out kinds",
+    "sweep -p raft --transport sim --topology even-20ms --clients 1 --set reads=1 --duration 1s --warmup 500ms --vary readBy=index,quorum --out kinds",
   );
   expect(text("findings.md")).toMatch(/Raft with quorum reads.* 20\.\d ms.* 4\d %.*Raft with ReadIndex reads/);
   expect(text("plots/read-cost-by-read-by.svg")).toContain("ReadIndex reads or quorum reads");

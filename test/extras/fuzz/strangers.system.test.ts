@@ -147,7 +147,7 @@ describe("fuzz finds a protocol that", () => {
     const onMessage = `writeFileSync(${JSON.stringify(reached)}, ""); while (true);`;
     const source = `import { writeFileSync } from "node:fs"; ${stranger({ onMessage })}`;
     // On a busy machine, the deadline may come before the thread has reached the loop. Then a longer one follows.
-    for (let timeout = 3000; !existsSync(reached) && timeout <= 27_000; timeout *= 3) {
+    for (let timeout = 1000; !existsSync(reached) && timeout <= 27_000; timeout *= 3) {
       const progress = vi.fn<() => void>();
       const outcome = await fuzzed(source, { seeds: 8, timeout, progress });
       const finding = { kind: "hang", detail: expect.stringContaining(` ${timeout / 1000} s `) };

@@ -88,9 +88,9 @@ test("a gateway that outlives its store ends its subscriptions, and serves the n
 
 test("an idle gateway says once that the folders were deleted, and nothing at a restart with them", async () => {
   const folder = folderWith();
-  const first = await started("-p raft --data data --timeout 60s --no-store-identity", folder);
+  const first = await started("-p raft --spares 0 --data data --timeout 60s --no-store-identity", folder);
   const gateway = await started("--cluster data/cluster.yaml --timeout 60s --no-store-identity", folder);
-  const startAll = () => started("--cluster data/cluster.yaml --id all --timeout 60s", folder);
+  const startAll = () => started("--cluster data/cluster.yaml --id 0,1,2 --timeout 60s", folder);
   await write(gateway);
   await first.step({ crash: "leader" });
   await write(gateway);
