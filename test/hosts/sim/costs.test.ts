@@ -104,3 +104,21 @@ test("same seed, same run; and with faults no check fails", simulation, () => {
   const costs = { wake: 70, turn: 100.3, receive: 31.1, send: 17.7, request: 22.2 };
   expect(costly(costs, run)).toEqual(costly(costs, run));
 });
+
+describe("clients repeat a request after their timeout", () => {
+  const repeatedIn = (costs, more = {}) =>
+    simulateProtocol(createSequencer("none"), {
+      clientsPerSite: 4,
+      batch: 1,
+      duration: 5 * second,
+      costs: { ...noCosts, inputs: 1, ...costs },
+      ...more,
+    }).recorder.counts.repeated;
+
+  test("but not if it only waits for a CPU", () => expect(repeatedIn({ execute: 0.4 * second })).toBe(0));
+
+  test("if it waits for a replica that a scenario has slowed", () => {
+    const steps = [{ at: second, fault: { type: "slow", replica: 0, each: 0.4 * second } }];
+    expect(repeatedIn({ execute: 100 }, { scenario: { name: "slow", steps } })).toBeGreaterThan(0);
+  });
+});
