@@ -30,7 +30,7 @@ export default {
   });
 
 const runOn = async (transport, catchesUp) => {
-  const flags = `--transport ${transport} --set ask=leader --warmup 0s --duration 200ms --clients 1 --no-report --json`;
+  const flags = `--transport ${transport} --set ask=leader --warmup 0s --duration 200ms --clients 1 --set think=5ms --no-report --json`;
   const { code, stdout } = await runCommand(["run", "-p", "./holding.mjs", ...flags.split(" ")], holding(catchesUp));
   const [{ checks, warnings }] = JSON.parse(stdout).runs;
   return { code, converged: checks.converged, isWarned: warnings.some(({ rule }) => rule === "noop") };

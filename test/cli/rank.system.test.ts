@@ -49,7 +49,7 @@ test("--sites chooses among the sites of a user's matrix", async () => {
 });
 
 test("the simulation decides the order where it contradicts the closed form", async () => {
-  const words = "rank --topology epaxos5-aws-2020 --conflict 0.5 -p omnipaxos,atlas --duration 2s";
+  const words = "rank --topology epaxos5-aws-2020 --conflict 1 --clients 2 -p omnipaxos,atlas --duration 2s";
   const { stdout } = await paxbench(words);
   expect(stdout).toMatch(/^1 +omnipaxos +CA +2 +127 +201 +201$/m);
   expect(stdout).toMatch(/^\d +atlas +none +1 +1\d\d /m);
@@ -57,7 +57,8 @@ test("the simulation decides the order where it contradicts the closed form", as
 });
 
 test("a chosen placement and its worst loss replay exactly, and a missed target gives the exit code 1", async () => {
-  const words = "rank --json --topology five.csv --sites Alder,Alder,Birch,Dune --replicas 3 -p epaxos --by p99";
+  const words =
+    "rank --json --topology five.csv --sites Alder,Alder,Birch,Dune --replicas 3 -p epaxos --by p99 --clients 2 --duration 5s";
   const { stdout, code } = await paxbench(`${words} --threshold worstSite.response.p99<1ms`);
   expect(code).toBe(1);
   const row = JSON.parse(stdout).ranking.find(({ worstLoss }) => worstLoss);

@@ -89,11 +89,14 @@ test("a pause that the system refuses is an error", async () => {
 });
 
 test("a folder is refused while a command writes into it, and is free after a kill", async () => {
-  const sweep = "sweep -p raft --transport sim --warmup 0s --clients 1 --jobs 1 --vary duration=50ms,3000s --out used";
+  const sweep =
+    "sweep -p raft --transport sim --warmup 0s --clients 1 --jobs 1 --repeat 1 --vary duration=50ms,3000s --out used";
   const { signal, ended } = start(sweep);
   const outcomeOf = (line: string) => runCommand(line.split(" "), folder);
   try {
     await until(() => existsSync(join(folder, "used/runs/0.json")));
+    // It keeps its lock, and takes no more CPU time.
+    signal("SIGSTOP");
     for (const line of [
       sweep,
       "sweep --resume used",
@@ -132,7 +135,7 @@ test.each([
     };`,
   );
   const out = `small-${command}`;
-  const load = `-p raft --transport sim --duration 50ms --warmup 0s --jobs 1 --repeat 4 --quiet --out ${out}`;
+  const load = `-p raft --transport sim --topology even-20ms --duration 500ms --warmup 0s --jobs 1 --repeat 4 --quiet --out ${out}`;
   const [code, stderr] = await start(`${command} ${load} --conflict ${command === "run" ? "0" : "0,1"}`, preload).ended;
   expect([code, ...stderr.trim().split("\n")]).toEqual([
     74,
@@ -200,18 +203,23 @@ describe.skipIf(process.platform !== "linux")("a command", () => {
   });
 
   test("finds a hang in a loop that prints faster than its reader reads", () => {
+    // Both pause to save CPU time. The loop prints up to 5 MB/s, and the reader takes up to 1 MB/s.
     writeFileSync(
       join(folder, "babbler.mjs"),
       `import { isMainThread } from "node:worker_threads";
       import raft from "${new URL("../../protocols/raft/index.ts", import.meta.url).href}";
       const create = (...all) => {
-        while (!isMainThread) console.log("x".repeat(999));
+        const never = new Int32Array(new SharedArrayBuffer(4));
+        while (!isMainThread) {
+          console.log("x".repeat(9999));
+          Atomics.wait(never, 0, 0, 2);
+        }
         return raft.create(...all);
       };
       export default { ...raft, name: "babbler", create };`,
     );
     const fuzz = 'timeout 120 "$node" "$main" fuzz -p ./babbler.mjs --seeds 1 --mode time --timeout 2s --out babble';
-    inShell(`${fuzz} 2>&1 | while [ -n "$(head -c 50000)" ]; do :; done`);
+    inShell(`${fuzz} 2>&1 | while [ -n "$(head -c 50000)" ]; do sleep 0.05; done`);
     expect(readFileSync(join(folder, "babble/fuzz.json"), "utf8")).toContain("no end after 2 s");
   });
 

@@ -55,7 +55,7 @@ it("a sweep of 2.0.0 whose topology repeats a site is resumed with equal loads",
   const folder = folderWith();
   cpSync(join(stored, "../2.0.0/repeated-site"), folder, { recursive: true });
   rmSync(join(folder, "runs/0.json"));
-  expect(await runCommand(["sweep", "--resume", "."], folder)).toMatchObject({ code: 0 });
+  expect(await runCommand(["sweep", "--resume", ".", "--no-report"], folder)).toMatchObject({ code: 0 });
   const { sweep, runs } = json(folder, "result.json");
   const topology = "epaxos5-aws-2020@VA+JP";
   expect(sweep.vary[0].values[0]).toBe(topology);

@@ -35,24 +35,32 @@ const writeCluster = async (protocol: string, durability: Durability) => {
   return { file, folder };
 };
 
-const clusterWith = async (name: string, durability: Durability, steps: readonly Step[]) => {
+const clusterWith = async (name: string, durability: Durability, steps: readonly Step[], think = 2000) => {
   const protocol = protocolFile(name);
   const { file, folder } = await writeCluster(protocol, durability);
   const settings = settingsWith({
     protocol,
     protocolOptions: {},
     faults: { steps },
-    think: 2000,
+    think,
     duration: steps.at(-1)!.at + 1.5 * second,
     requestTimeout: second / 2,
   });
   return { create: processes(await readCluster(file)), settings, folder };
 };
 
-const runWith = async (name: string, durability: Durability, steps: readonly Step[], mayStall = false) => {
-  const { create, settings, folder } = await clusterWith(name, durability, steps);
+const runWith = async (
+  name: string,
+  durability: Durability,
+  steps: readonly Step[],
+  { mayStall = false, think = undefined } = {},
+) => {
+  const { create, settings, folder } = await clusterWith(name, durability, steps, think);
   return { ...(await runUntilServed(create, settings, { mayStall })), folder };
 };
+
+/** This load suits a test whose fault need not meet a request under way. */
+const calm = { think: 20_000 };
 
 /** Restarted after half a second: in time, on a slow machine too. */
 const killed = (at: number, ...replicas: readonly number[]): Step[] =>
@@ -148,7 +156,7 @@ describe("a machine that loses its power", () => {
   });
 
   test("has lost it with wal, and the verdict says so", async () => {
-    const { violations } = await runWith("raft", "wal", withoutPower(0, 1, 2), true);
+    const { violations } = await runWith("raft", "wal", withoutPower(0, 1, 2), { ...calm, mayStall: true });
     expect(violations).toEqual([
       { check: "durable", detail: expect.stringMatching(/^acknowledged .*--durability wal .*power cut/) },
     ]);
@@ -156,10 +164,15 @@ describe("a machine that loses its power", () => {
 });
 
 test("a replica whose journal is damaged names file and byte and does not start; the others go on", async () => {
-  const { violations, unknown, gone, lost, recorder } = await runWith("raft", "fsync", [
-    { at: second, fault: { type: "damage", replica: 1 } },
-    { at: 1.5 * second, fault: { type: "restart", replica: 1 } },
-  ]);
+  const { violations, unknown, gone, lost, recorder } = await runWith(
+    "raft",
+    "fsync",
+    [
+      { at: second, fault: { type: "damage", replica: 1 } },
+      { at: 1.5 * second, fault: { type: "restart", replica: 1 } },
+    ],
+    calm,
+  );
   expect({ violations, unknown, gone, lost }).toEqual({
     violations: [],
     unknown: 0,
@@ -211,6 +224,6 @@ test("the end of a killed node is not taken for that of its successor", async ()
   subscribe("child_process", delayOutput);
   onTestFinished(() => void unsubscribe("child_process", delayOutput));
   const steps = killed(0, 0, 1, 2).map((step) => ({ ...step, at: second / 2 }));
-  const { lost, violations } = await runWith("raft", "wal", steps);
+  const { lost, violations } = await runWith("raft", "wal", steps, calm);
   expect({ lost, violations }).toEqual({ lost: [], violations: [] });
 });

@@ -69,7 +69,7 @@ describe("a run in worker threads", () => {
   test("counts the records of scans at the replicas and the load generator, as a simulation does", async () => {
     const workload = new URL("../../../workloads/ycsb/index.ts", import.meta.url).href;
     const workloadOptions = { mix: "e", request: "uniform", records: 100, fields: 1, fieldBytes: 8, maxScan: 20 };
-    const { work } = await runUntilServed(threads, settingsWith({ workload, workloadOptions }));
+    const { work } = await runUntilServed(threads, settingsWith({ workload, workloadOptions, think: 10_000 }));
     for (const { done } of [work.replicas[0], ...work.loads]) expect(done.scan).toBeGreaterThan(0);
   });
 
@@ -128,7 +128,7 @@ describe("a run in worker threads", () => {
   });
 
   test("checks: a replica that leaves out others' commands does not converge", async () => {
-    const { violations, examined, unknown } = await runInThreads(settingsWith(prepared, "deaf"));
+    const { violations, examined, unknown } = await runInThreads(settingsWith({ ...prepared, think: 10_000 }, "deaf"));
     const diverged = violations.filter(({ check }) => check === "converged");
     expect(diverged).toHaveLength(1);
     expect(diverged[0]!.detail).toMatch(/^replica 1 ended with .*, replica 0 with/);
@@ -137,7 +137,7 @@ describe("a run in worker threads", () => {
   });
 
   test("checks: two that lead in one ballot are seen", async () => {
-    const { violations } = await runInThreads(settingsWith(prepared, "usurp"));
+    const { violations } = await runInThreads(settingsWith({ ...prepared, think: 10_000 }, "usurp"));
     expect(violations).toEqual([{ check: "leaders", detail: expect.stringMatching(/ballot 1.*replica 1.*replica 0/) }]);
   });
 
