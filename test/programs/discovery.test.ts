@@ -13,7 +13,8 @@ import { folderWith } from "../support/saved.ts";
 import { Service } from "../support/service.ts";
 import { wide } from "../support/wide.ts";
 
-const eventually = (check) => vi.waitFor(check, { timeout: 60_000, interval: 100 });
+/** The interval is long, because most checks start etcdctl. */
+const eventually = (check) => vi.waitFor(check, { timeout: 60_000, interval: 500 });
 
 /** Starts a program that ends with the test. */
 const start = (file: string, args: string[], cwd: string) => {

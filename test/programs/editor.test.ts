@@ -7,7 +7,7 @@ import { browserOfFile } from "../support/browser.ts";
 import { folderWith } from "../support/saved.ts";
 import { Service } from "../support/service.ts";
 import { runCommand } from "../support/terminal.ts";
-import { wide } from "../support/wide.ts";
+import { sampled, wide } from "../support/wide.ts";
 
 const example = fileURLToPath(new URL("../../docs/examples/editor/", import.meta.url));
 /** The service announces the address of the machine's page. */
@@ -37,8 +37,11 @@ const opened = async (url, oddities) => {
 test("its types are right", () =>
   expect(spawnSync("npx", ["tsc", "-p", example], { encoding: "utf8" })).toMatchObject({ status: 0, stdout: "" }));
 
-test("its machine passes fuzz", async () => {
-  const { code, stdout } = await runCommand([..."fuzz -p epaxos --seeds 3".split(" "), ...machine], folderWith({}));
+sampled(test, [1, 2, 3])("its machine passes fuzz with the seed %i", async (seed) => {
+  const { code, stdout } = await runCommand(
+    [...`fuzz -p epaxos --seed ${seed} --seeds 1`.split(" "), ...machine],
+    folderWith({}),
+  );
   expect({ code, stdout }).toMatchObject({ code: 0 });
 });
 

@@ -46,8 +46,8 @@ function layout() {
 
 // The runs are short, but they have the plan's points.
 sampled(test, [
-  ["conflict-rate", "--duration 1s --warmup 0s --clients 1", "fast-path-by-conflict", 0],
-  ["client-scaling", "--duration 500ms --warmup 0s", "throughput-by-clients", 0],
+  ["conflict-rate", "--repeat 1 --duration 1s --warmup 0s --clients 1", "fast-path-by-conflict", 0],
+  ["client-scaling", "--repeat 1 --duration 500ms --warmup 0s", "throughput-by-clients", 0],
   ["failover", "--repeat 1 --rate 10 --duration 8s", "throughput-over-time,", 2],
   ["partial-connectivity", "--repeat 1 -p omnipaxos,raft,epaxos", "throughput-over-time,", 5],
 ])("the page of %s is a regular grid at both widths", async (plan, flags, figure, scenarios) => {
