@@ -67,14 +67,19 @@ async function behaviourOf(plan: Plan): Promise<string> {
 
 test("the table has every option", () => expect(Object.keys(values)).toEqual(Object.keys(harnessOptions)));
 
+/** Most options are compared with the same few runs. */
+const usual = new Map<string, Promise<string>>();
+const behaviourWith = (flags: RunFlags): Promise<string> =>
+  usual.getOrInsertComputed(JSON.stringify(flags), async () => behaviourOf(await planOf(flags, ".")));
+
 async function fateOf(name: string, value: string, { set = [], ...typed }: Partial<RunFlags>): Promise<string> {
   const flags = flagsOf({ ...short, transport: undefined, ...typed, set: [...set, `${name}=${value}`] });
   const plan = await planRun(flags, new Set(Object.keys({ ...short, ...typed })), []).catch((error) => error);
   if (plan instanceof UsageError) return plan.message.includes(`--set ${name}`) ? "refused" : plan.message;
   expect(plan.typed).toMatchObject(typed);
   // The run without the option has all that it implied, so that the difference is that of the option itself.
-  const without = await planOf({ ...plan.typed, costs: plan.costs?.name, set }, ".");
-  return (await behaviourOf(plan)) === (await behaviourOf(without)) ? `ignored by ${JSON.stringify(typed)}` : "used";
+  const without = await behaviourWith({ ...plan.typed, costs: plan.costs?.name, set });
+  return (await behaviourOf(plan)) === without ? `ignored by ${JSON.stringify(typed)}` : "used";
 }
 
 test.each(Object.entries(values))("--set %s=%s changes each run that accepts it", async (name, value) => {

@@ -27,9 +27,12 @@ const contentOf = (figure) => {
   return `${metaOf(figure).title.replace(/(: median, and every run)?( \(.*\))?$/, "")} ${data}`;
 };
 
+/** The tests of one result follow each other, so only the last report is kept. */
+let last;
 const reportOf = (name: string) => {
+  if (last?.name === name) return last;
   const sources = [sourceOf(read(name))];
-  return { sources, sections: sectionsOf(...sources) };
+  return (last = { name, sources, sections: sectionsOf(...sources) });
 };
 
 describe.each(names)("%s", (name) => {
@@ -65,7 +68,7 @@ describe.each(names)("%s", (name) => {
   });
 
   test("runs.csv has no empty column, except for those that scripts can count on", () => {
-    const rows = parse(csvOf(read(name).runs, []), { columns: true });
+    const rows = parse(csvOf(reportOf(name).sources[0].result.runs, []), { columns: true });
     const empty = Object.keys(rows[0]).filter((column) => rows.every((row) => row[column] === ""));
     const promised = ["longestWaitMs", "limit", "warnings", "nonDefault", "connections", "threads"];
     const isUnknownLatency = (column: string) => rows.some((row) => row[column.replace(/\.\w+$/, ".count")] > 0);
