@@ -150,17 +150,20 @@ describe("no check fails without a mistake", simulation, () => {
   );
 
   describe.each([
-    { of: "R-1", window: raft.smallWindow },
-    { of: "MP-2", window: multipaxos.smallWindow },
-    { of: "E-1", window: epaxos.smallWindow },
-  ])("$of's protocol, where few commands are under way, and the others wait or are rejected", ({ of, window }) => {
-    sampled(test, [
-      [1, 5],
-      [6, 45],
-    ])("from seed %i", async (first, count) => {
-      expect(await search({ ...byId(of), edits: [...window, smallQueue] }, first, count)).toBeNull();
-    });
-  });
+    { of: "R-1", window: raft.smallWindow, limits: {} },
+    { of: "MP-2", window: multipaxos.smallWindow, limits: { mode: "steps" } as const },
+    { of: "E-1", window: epaxos.smallWindow, limits: {} },
+  ])(
+    "$of's protocol, where few commands are under way, and the others wait or are rejected",
+    ({ of, window, limits }) => {
+      sampled(test, [
+        [1, 5],
+        [6, 45],
+      ])("from seed %i", async (first, count) => {
+        expect(await search({ ...byId(of), edits: [...window, smallQueue], limits }, first, count)).toBeNull();
+      });
+    },
+  );
 });
 
 describe("the schedule fails", simulation, () => {
