@@ -1,11 +1,12 @@
 // @module-tag simulation
 /** Tries to refute the laws of src/DESIGN.md with a few commands. test/campaigns/laws.ts tries a thousand. */
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { builtIn } from "../../src/bench/plan/catalog.ts";
 import { hasShares } from "../../src/cluster/network/shares.ts";
 import { listPlugins } from "../../src/hosts/plugins/modules.ts";
 import { readKinds } from "../../src/sdk/core/read-kind.ts";
-import { seeds } from "../support/seeds.ts";
+import { seedGroups, seeds } from "../support/seeds.ts";
+import { sampled } from "../support/wide.ts";
 import { type Change, changed, type Command, commandOf, valueIn } from "./command.ts";
 import { drawCommand } from "./draw.ts";
 import { type Execute, executor } from "./execute.ts";
@@ -14,14 +15,17 @@ import { laws } from "./laws.ts";
 
 const execute = executor();
 
-test.each(laws)("$name holds for drawn commands", async (law) => {
-  let compared = 0;
-  for (const seed of seeds(10)) {
-    const comparisons = await tryLaw(law, drawCommand(seed), seed, execute);
-    expect(violationsIn(law, seed, comparisons).join("\n")).toBe("");
-    compared += comparisons?.length ?? 0;
-  }
-  expect(compared).toBeGreaterThan(0);
+// The laws share the runs of a command, so they are chosen together.
+sampled(describe, seedGroups(5, 10))("with $name", (group) => {
+  test.each(laws)("$name holds for drawn commands", async (law) => {
+    let compared = 0;
+    for (const seed of group.seeds) {
+      const comparisons = await tryLaw(law, drawCommand(seed), seed, execute);
+      expect(violationsIn(law, seed, comparisons).join("\n")).toBe("");
+      compared += comparisons?.length ?? 0;
+    }
+    expect(compared).toBeGreaterThan(0);
+  });
 });
 
 test("the commands have everything in the catalog", () => {

@@ -57,14 +57,18 @@ describe.each(protocols.map((protocol) => ({ name: protocol.name, protocol })))(
     new Map([["registers", String(protocol.registers === true)]]),
   );
 
-  sampled(test, seedGroups(6, 12, name === "epaxos" ? [208] : []))(
+  const livesOf = (seed: number): Life[] => {
+    const lives: Life[] = [];
+    runCase({ protocol: observed(protocol, lives), options, workload, workloadOptions }, caseOf(seed));
+    return lives;
+  };
+
+  sampled(test, seedGroups(4, 12, name === "epaxos" ? [208] : []))(
     "under random faults of $name: every incarnation after the first behaves the same on its compacted journal",
     ({ seeds }) => {
       let restarts = 0;
       for (const seed of seeds) {
-        const lives: Life[] = [];
-        runCase({ protocol: observed(protocol, lives), options, workload, workloadOptions }, caseOf(seed));
-        for (const life of lives.filter(({ journal }) => journal.length > 0)) {
+        for (const life of livesOf(seed).filter(({ journal }) => journal.length > 0)) {
           restarts++;
           const journal = name === "epaxos" ? withFinalSeqs(life.journal) : life.journal;
           const whole = relived(protocol, options, life, seed, journal);
@@ -80,9 +84,7 @@ describe.each(protocols.map((protocol) => ({ name: protocol.name, protocol })))(
     () => {
       let compactions = 0;
       for (const seed of seeds(4)) {
-        const lives: Life[] = [];
-        runCase({ protocol: observed(protocol, lives), options, workload, workloadOptions }, caseOf(seed));
-        for (const life of lives) {
+        for (const life of livesOf(seed)) {
           const random = createRandom(seed, `compactions of ${life.name}`);
           const isDue = (): boolean => random.below(100) === 0 && ++compactions > 0;
           const whole = compactedWithin(protocol, options, life, seed, () => false);

@@ -42,9 +42,14 @@ const damaging = (isDamaged) => ({
     replica.onRequest = (command) => {
       const { bytes, start, end } = command.payload;
       const copy = Buffer.from(bytes.subarray(start, end));
+      // The values lie in the order of their operations, so each search begins where the last one ended.
+      let after = 0;
       for (const operation of operationsOf(command))
-        for (const { type, value } of operation.operations ?? [operation])
-          if (value !== undefined && isDamaged(type, env.now)) copy[copy.indexOf(value) + value.length - 1] = 35;
+        for (const { type, value } of operation.operations ?? [operation]) {
+          if (value === undefined || !isDamaged(type, env.now)) continue;
+          after = copy.indexOf(value, after) + value.length;
+          copy[after - 1] = 35;
+        }
       onRequest({ ...command, payload: { bytes: new Uint8Array(copy), start: 0, end: copy.length } });
     };
     return replica;
@@ -70,7 +75,7 @@ test.each([
   ).toBeGreaterThan(0);
 });
 
-sampled(test, seeds(48), (_, index) => index < 16)(
+sampled(test, seeds(48), (_, index) => index < 6)(
   "the sample of a correct protocol passes, seed %i",
   simulation,
   async (seed) => {

@@ -45,7 +45,7 @@ describe("without faults", () => {
   sampled(
     test,
     runs,
-    ({ replicas }) => replicas <= 3 || replicas === 5,
+    ({ replicas, conflict }) => replicas === 3 || replicas === 5 || (replicas < 3 && conflict === 0.3),
   )("%o", (run) => {
     const outcome = simulateProtocol(epaxos, run);
     expect(verdictOf(outcome)).toEqual(healthy);
