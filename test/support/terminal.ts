@@ -17,6 +17,12 @@ const isAbandoned = (url: string): boolean => {
   return !existsSync(join(tmpdir(), folder));
 };
 
+/**
+ * This is V8's default, which a live run restores at its end. Naming it changes the key of compiled code, so without it the
+ * modules that are loaded before and after a run would keep replacing each other's entries in the compile cache.
+ */
+const asAfterRun = "--invocation-count-for-turbofan=3000";
+
 /** This process runs one command at a time, and ends with its parent. */
 export class Terminal {
   /** These are the users' modules that the process has loaded, with their contents. It would never read them again. */
@@ -28,7 +34,7 @@ export class Terminal {
 
   constructor(execArgv: string[], env: NodeJS.ProcessEnv = {}) {
     this.#child = fork(new URL("terminal-process.ts", import.meta.url), {
-      execArgv,
+      execArgv: [...execArgv, asAfterRun],
       env: { ...process.env, NO_COLOR: "1", OCLIF_DISABLE_ENGINE_WARNING: "1", ...env },
       silent: true,
     });
