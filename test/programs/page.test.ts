@@ -18,6 +18,8 @@ afterAll(() => rmSync(folder, { recursive: true }));
 /** Opens the page. `oddities` collects the errors of its scripts, and its requests to other places. */
 const opened = async (url) => {
   const page = await browser().newPage();
+  // An open page goes on polling and drawing.
+  onTestFinished(() => page.close());
   const oddities = [];
   page.setDefaultTimeout(60_000);
   page.on("pageerror", (error) => oddities.push(error.message));
@@ -168,7 +170,7 @@ test("a refused step is no event, and its refusal goes with its cause", async ()
 });
 
 test("with partitions, a step is one event, and a refusal belongs to its group", async () => {
-  const cluster = "-p raft --partitions 2 --spread --spares 0 --data groups --timeout 60s";
+  const cluster = "-p raft --partitions 2 --spread --spares 0 --manager-replicas 1 --data groups --timeout 60s";
   const service = await Service.start(cluster.split(" "), folder);
   onTestFinished(() => service.stop());
   const { page, oddities, shows, press, says, lists } = await opened(service.url);

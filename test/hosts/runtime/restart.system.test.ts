@@ -53,7 +53,7 @@ const runWith = async (
   name: string,
   durability: Durability,
   steps: readonly Step[],
-  { mayStall = false, think = undefined } = {},
+  { mayStall = false, think }: { mayStall?: boolean; think?: number } = {},
 ) => {
   const { create, settings, folder } = await clusterWith(name, durability, steps, think);
   return { ...(await runUntilServed(create, settings, { mayStall })), folder };
@@ -149,7 +149,8 @@ const withoutPower = (...replicas: readonly number[]): Step[] =>
   }));
 
 describe("a machine that loses its power", () => {
-  test("has all that was acknowledged, with fsync", async () => {
+  // partitions.system.test.ts cuts the power of Raft with fsync every time.
+  test("has all that was acknowledged, with fsync", wide, async () => {
     const { violations, examined, unknown, gone } = await runWith("raft", "fsync", withoutPower(0, 1, 2));
     expect({ violations, unknown, gone }).toEqual({ violations: [], unknown: 0, gone: [] });
     expect(examined.durable).toBeGreaterThan(0);
