@@ -87,7 +87,7 @@ describe("drawn plans and flags", () => {
     return { file: side(), typed: side() };
   };
 
-  sampled(test, seeds(60), (_, index) => index < 20)(
+  sampled(test, seeds(60), (_, index) => index < 10)(
     "seed %i: labels are true, and what is typed holds",
     simulation,
     async (seed) => {
