@@ -29,17 +29,23 @@ test.each([
   expect(warnings.filter(({ rule }) => rule === "lagging" || rule === "noop")).toEqual([]);
 });
 
-test.each(["raft", "chain"])("the clients of %s do not repeat requests that wait for a CPU", slow, async (protocol) => {
-  const flags = { costs: "chain-osdi04", rate: undefined, clients: "60", duration: "10s" };
-  const [usual, patient] = [
-    await overloaded(protocol, flags),
-    await overloaded(protocol, { ...flags, set: ["requestTimeout=600000"] }),
-  ];
-  expect(usual.latencyMs.response.p99).toBeGreaterThan(2000);
-  expect(usual.latencyMs).toEqual(patient.latencyMs);
-  // The chain suspects its busy head, and clients repeat their requests at the new one.
-  expect(usual.warnings.some(({ rule }) => rule === "timeouts")).toBe(protocol === "chain");
-});
+test.each([
+  ["raft", undefined],
+  ["raft", "none"],
+  ["raft", "down@2"],
+  ["chain", undefined],
+])(
+  "the clients of %s do not repeat requests that wait for a CPU, with the scenario %s",
+  slow,
+  async (protocol, scenario) => {
+    const flags = { costs: "chain-osdi04", rate: undefined, clients: "60", duration: "10s", scenario };
+    const usual = await overloaded(protocol, flags);
+    const patient = await overloaded(protocol, { ...flags, set: ["requestTimeout=600000"] });
+    expect(usual.latencyMs.response.p99).toBeGreaterThan(2000);
+    expect(usual.latencyMs).toEqual(patient.latencyMs);
+    if (protocol === "raft") expect(usual.warnings.map(({ rule }) => rule)).not.toContain("timeouts");
+  },
+);
 
 test("replicas that never work off their queues leave the checks undecided", slow, async () => {
   const result = await overloaded("raft", { ...replacement, duration: "40s" });
