@@ -18,7 +18,7 @@ test("the parts are joined", async () => {
 });
 
 test.each([
-  ["differs", backup.with(-1, 8)],
+  ["differs", backup.with(partBytes, 8)],
   ["is short", backup.subarray(1)],
 ])("nothing is saved if the last part %s", async (_, sent) => {
   await expect(savedFrom(sent)).rejects.toThrow("--id 0");

@@ -105,16 +105,16 @@ test("same seed, same run; and with faults no check fails", simulation, () => {
   expect(costly(costs, run)).toEqual(costly(costs, run));
 });
 
-describe("clients repeat a request after their timeout", () => {
-  const repeatedIn = (costs, more = {}) =>
-    simulateProtocol(createSequencer("none"), {
-      clientsPerSite: 4,
-      batch: 1,
-      duration: 5 * second,
-      costs: { ...noCosts, inputs: 1, ...costs },
-      ...more,
-    }).recorder.counts.repeated;
+const repeatedIn = (costs, more = {}) =>
+  simulateProtocol(createSequencer("none"), {
+    clientsPerSite: 4,
+    batch: 1,
+    duration: 5 * second,
+    costs: { ...noCosts, inputs: 1, ...costs },
+    ...more,
+  }).recorder.counts.repeated;
 
+describe("clients repeat a request after their timeout", () => {
   test("but not if it only waits for a CPU", () => expect(repeatedIn({ execute: 0.4 * second })).toBe(0));
 
   test("if it waits for a replica that a scenario has slowed", () => {

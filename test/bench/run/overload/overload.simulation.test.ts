@@ -43,7 +43,8 @@ test.each([
     const patient = await overloaded(protocol, { ...flags, set: ["requestTimeout=600000"] });
     expect(usual.latencyMs.response.p99).toBeGreaterThan(2000);
     expect(usual.latencyMs).toEqual(patient.latencyMs);
-    if (protocol === "raft") expect(usual.warnings.map(({ rule }) => rule)).not.toContain("timeouts");
+    if (protocol === "chain") return; // It replaces its busy head, which makes clients repeat their requests.
+    expect(usual.warnings.map(({ rule }) => rule)).not.toContain("timeouts");
   },
 );
 
