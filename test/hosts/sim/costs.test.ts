@@ -122,3 +122,35 @@ describe("clients repeat a request after their timeout", () => {
     expect(repeatedIn({ execute: 100 }, { scenario: { name: "slow", steps } })).toBeGreaterThan(0);
   });
 });
+
+describe("waiting for CPUs", () => {
+  const light = { ...noCosts, execute: 1 };
+
+  test("does not apply to a run without costs", () => {
+    const late = { jitter: 5000, requestTimeout: 25_000, duration: second };
+    expect(repeatedIn({}, { ...late, costs: null })).toBeGreaterThan(10 * repeatedIn(light, late));
+  });
+
+  test("does not lengthen a think time", () => {
+    const costs = { ...noCosts, inputs: 1, execute: 0.4 * second };
+    const run = { costs, clientsPerSite: 4, batch: 1, think: second, duration: 30 * second };
+    const [usual, patient] = [2 * second, 600 * second].map((requestTimeout) =>
+      summarize(simulateProtocol(createSequencer("none"), { ...run, requestTimeout }).recorder.total("response")),
+    );
+    expect(usual).toEqual(patient);
+  });
+
+  test("does not delay the next attempt after a rejection", () => {
+    const sequencer = createSequencer("none");
+    const create = (env, effects, options) => {
+      const replica = sequencer.create(env, effects, options);
+      if (env.self === 1) replica.onRequest = (command) => effects.reject(command);
+      return replica;
+    };
+    const [costed, free] = [light, null].map((costs) => {
+      const { recorder } = simulateProtocol({ ...sequencer, create }, { costs, duration: second });
+      return summarize(recorder.latencies("response", 1)).p50;
+    });
+    expect(costed).toBeCloseTo(free, 0);
+  });
+});
