@@ -1,7 +1,8 @@
 /** Snapshot files that are damaged, or cannot be written. */
 import { createHash } from "node:crypto";
-import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
 import { UsageError } from "../../../src/sdk/core/errors.ts";
 import { readSnapshotFile, requireNewFile, writeSnapshotFile } from "../../../src/extras/serve/backup/file.ts";
@@ -31,10 +32,22 @@ test("a file with any changed byte, or without its end, is refused", () => {
     }
 });
 
+/** Returns a file that takes no space. */
+const ofSize = (bytes) => {
+  const path = saved("");
+  truncateSync(path, bytes);
+  return path;
+};
+
 const later = Buffer.from("paxbench snapshot\n\x02");
 
 test.each([
-  ["another kind of file", () => readSnapshotFile(saved("name: lab")), "not a snapshot file"],
+  ["another kind of file", () => readSnapshotFile(saved("name: lab")), "not a file of paxbench snapshot save"],
+  ["a compressed file", () => readSnapshotFile(saved(gzipSync(readFileSync(written().path)))), "decompress"],
+  ["an endless file", () => readSnapshotFile("/dev/zero"), "not a file of paxbench snapshot save"],
+  ["a large file", () => readSnapshotFile(ofSize(3 * 2 ** 30)), "make-mirror"],
+  ["standard input", () => readSnapshotFile("-"), "/dev/stdin"],
+  ["standard output", () => requireNewFile("-"), "a new file"],
   ["a damaged file", () => readSnapshotFile(saved(Buffer.concat([later, Buffer.alloc(32)]))), "checksum"],
   [
     "a later version",
