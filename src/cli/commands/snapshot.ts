@@ -58,7 +58,7 @@ export default class Snapshot extends Command {
         const caveat =
           only === null
             ? ""
-            : ` It has only what that replica has executed, up to command ${commands}, so later writes may be missing.`;
+            : ` It has only what that replica has executed, up to command ${commands}, so later writes may be missing, even acknowledged ones that are in its journal.`;
         outcome = `Saved ${size(backup.length)} from replica ${replica} into ${file}.${caveat}`;
       }
     } catch (error) {

@@ -111,8 +111,9 @@ export class EtcdState implements Queries {
    * Turns the state of a backup into that of a new store, whose earlier calls have reached `position`. Old watches find their
    * revisions compacted. Leases get new stamps, so that gateways time them from the beginning.
    *
-   * Both numbers must pass all that the former store has reached since the backup, even if it was itself restored from that
-   * backup. No store makes a revision in each µs, so the `time` of day does that.
+   * Both numbers must pass all that the former store has reached since the backup. No store makes a revision in each µs, so
+   * the `time` of day does that, unless the backup's numbers are less than `minSkip` behind it. That is so for 17 minutes after
+   * a restore, and all restores of a backup that was saved in that time may then begin at the same revision.
    */
   renew(position: number, time: number): void {
     this.#position = Math.max(this.#position, position) + 1;

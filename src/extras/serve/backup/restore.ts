@@ -38,7 +38,7 @@ const send = async (connection: Connection, call: BackupCall, timeout: number): 
     }
     case "notEmpty":
       throw new UsageError(
-        "the store is not empty; allowed: a cluster that began with empty data folders and has had no write",
+        "the store is not empty; start the cluster with empty data folders, and with a new name unless serve writes its file; keep its clients away until the restore has ended",
       );
     case "restoredBefore":
       throw new UsageError("the store is not empty, because this file has been restored into it completely");

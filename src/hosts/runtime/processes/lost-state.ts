@@ -8,6 +8,9 @@ import type { NodeId } from "../../../cluster/group/spec.ts";
 import { journalFolder, shapeOf, type ClusterConfig } from "./config.ts";
 import type { Conflict } from "./start-guard.ts";
 
+/** The name of a cluster whose file `serve` writes begins with this. */
+export const servicePrefix = "serve-";
+
 /** A node sends this to the `serve` that has started it. */
 export interface ConflictNotice {
   readonly conflict: Conflict;
@@ -30,15 +33,16 @@ const adviceFor = (
 
   const command = (words: string, more = ""): string => `\`paxbench ${words} ${clusterFlags}${more}\``;
   const save = (more?: string): string => command("snapshot save FILE", more);
-  const stopAll = "stop all nodes before you start any again";
-  const newCluster = inMemory
-    ? stopAll
-    : `stop the cluster, move every replica-* folder out of ${config.data}, start it again`;
-  const restore = `Then ${newCluster}, and run ${command("snapshot restore FILE")}.`;
+  const emptied = inMemory ? "" : ` move every replica-* folder out of ${config.data},`;
+  // A former replica that returns would stop the restored ones. A service gets a new secret at each start, which keeps it out too.
+  const restarted = config.name.startsWith(servicePrefix)
+    ? "start it again at a port that its clients do not know"
+    : "change the name in its cluster file, start it again without clients";
+  const restore = `Then stop the cluster,${emptied} ${restarted}, and run ${command("snapshot restore FILE")}.`;
   const withoutSnapshots = inMemory
-    ? `${stopAll}, which empties the store.`
+    ? "stop all nodes before you start any again, which empties the store."
     : "stop all nodes, and put back copies of all folders that were taken while all were stopped.";
-  const byManual = 'save each member alone, as "Backups" in docs/clusters.md describes.';
+  const byManual = 'save each member before you stop it, or else alone, as "Backups" in docs/clusters.md describes.';
 
   /** Returns the ordinary way, and the one for a cluster without a quorum. */
   const remedies = (): [string, string] => {

@@ -61,7 +61,7 @@ const rebuild = async (line: string, folder: string, cluster) => {
 
 /** Does what the manual says, to which a line points if there is no quorum. Those `members` still have a folder. */
 const rebuildWithoutQuorum = async (line: string, folder: string, cluster, members: number[]) => {
-  expect(line).toContain('no quorum, save each member alone, as "Backups" in docs/clusters.md describes');
+  expect(line).toContain('or else alone, as "Backups" in docs/clusters.md describes');
   const [flags] = /--cluster [^\s`]+/.exec(line);
   await cluster.stop();
   const commands = [];
@@ -94,9 +94,19 @@ const labOf = async (given, replicas = 3) => {
   start(...all);
   onTestFinished(() => kill(...all));
   await Promise.all(nodes.map((node) => node.listening()));
-  const gateway = await Service.start(["--cluster", file, "--timeout", "60s"], folder);
+  const newGateway = () => Service.start(["--cluster", file, "--timeout", "60s"], folder);
+  let gateway = await newGateway();
   onTestFinished(() => gateway.stop());
-  const whole = { stop: () => kill(...all), start: () => start(...all) };
+  const whole = {
+    stop: () => Promise.all([kill(...all), gateway.stop()]),
+    /** Only a restore starts all nodes again, for which the advice and the manual ask for a new name. */
+    start: async () => {
+      written(folder, "cluster.yaml", { ...JSON.parse(readFileSync(file, "utf8")), name: "restored" });
+      start(...all);
+      await Promise.all(nodes.map((node) => node.listening()));
+      gateway = await newGateway();
+    },
+  };
   const keys: string[] = [];
   const folderOf = (id) => join(folder, "data", `replica-${id}`);
   const copyOf = (id) => join(folder, `copy-${id}`);

@@ -17,6 +17,7 @@ const dismissed = { kind: "staleOrPeersLost" };
 test.each([
   ["with a spare", {}, 1, spare, "replace 1 3"],
   ["without a spare", {}, 1, {}, "snapshot restore"],
+  ["of a service", { name: "serve-raft" }, 1, {}, "a port that its clients do not know"],
   ["after it was replaced", {}, 1, { standing: "outsider" }, "Leave it stopped"],
   ["if the peer does not know the members", {}, 1, { standing: "unknown" }, "no longer a member"],
   ["with fixed members", { protocol: "mencius", spares: 0 }, 1, { standing: "unknown" }, "snapshot restore"],
