@@ -49,13 +49,11 @@ export class Connection implements ByteSink {
     socket.on("data", (chunk: Buffer) => this.#take(new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.length)));
     socket.on("drain", () => this.flush());
     socket.on("error", (error: NodeJS.ErrnoException) => this.close(error.code ?? error.message));
-    socket.on("end", () => this.close(this.#splitter.incomplete ? "cut off within a frame" : null));
+    socket.on("end", () =>
+      this.close(this.#splitter.incomplete ? "cut off within a frame" : (this.#exchange?.reasonOfEnd ?? null)),
+    );
     socket.on("close", () => this.close(null));
     if (secret !== undefined) this.#exchange = new SecretExchange(secret, socket, (write) => this.#sendAhead(write));
-  }
-
-  get remote(): string {
-    return `${this.#socket.remoteAddress}:${this.#socket.remotePort}`;
   }
 
   /** Ends the handshake. From here on frames may be long, and go to `listener`. */

@@ -12,7 +12,10 @@ import { writeAnswer } from "./hello.ts";
 const challengeBytes = 48;
 const lacking = "the secret of the cluster is missing or wrong";
 /** A proof names the addresses of both ends, so it also fails if they see different ones. */
-const mismatch = "the secret of the cluster is wrong, or the connection goes through a forwarded port or NAT";
+const mismatch =
+  "the secret of the cluster is wrong or another user's, or the connection goes through a forwarded port or NAT";
+/** A node without a secret cannot read the challenge, and closes the connection without an answer. */
+const unanswered = "closed by the other end, which may have no secret or another version";
 
 export class SecretExchange {
   readonly #secret: KeyObject;
@@ -28,6 +31,11 @@ export class SecretExchange {
     this.#isDialer = socket.connecting;
     this.#send = send;
     if (this.#isDialer) send((writer) => writer.raw(this.#challenge));
+  }
+
+  /** Explains why the other end has closed the connection. It is null at a listener, because readiness probes do that. */
+  get reasonOfEnd(): string | null {
+    return this.#isDialer && !this.#isChallenged ? unanswered : null;
   }
 
   /** Takes a frame, and returns whether the other end has now given its proof. Throws a `DecodeError`. */

@@ -56,6 +56,11 @@ class Node {
     this.endpoint.flush();
   }
 
+  /** Resolves when this many attempts to connect have failed. */
+  async misses(count: number): Promise<void> {
+    while (this.lines.filter((line) => line.startsWith("missed")).length < count) await pause(2);
+  }
+
   /** Resolves when a line is there; the test's time limit is the only one. */
   async sees(line: string | RegExp): Promise<void> {
     while (!this.lines.some((seen) => (typeof line === "string" ? seen === line : line.test(seen)))) await pause(2);
@@ -116,11 +121,12 @@ describe("with a secret", () => {
   test.each([
     ["ours", undefined, /^missed 0: refused: the secret/],
     ["ours", "theirs", /^missed 0: the secret/],
-    [undefined, "ours", /^missed 0/],
-  ])("a listener with %s and a dialer with %s do not", async (ofListener, ofDialer, line) => {
+    [undefined, "ours", /^missed 0: .* no secret/],
+  ])("a listener with %s and a dialer with %s do not, and that is logged once", async (ofListener, ofDialer, line) => {
     const [low, high] = await dialing(ofListener, ofDialer);
-    await Promise.all([high.sees(line), low.sees(/^log /)]);
-    expect([...low.lines, ...high.lines].filter((each) => each.startsWith("up"))).toEqual([]);
+    await Promise.all([high.sees(line), high.misses(4), low.sees(/^log /)]);
+    expect(low.lines).toEqual([expect.stringMatching(/^log /)]);
+    expect(high.lines).not.toContain("up 0");
   });
 
   test("a program between the two ends cannot pass their proofs on", async () => {
@@ -282,6 +288,13 @@ describe("a peer that fails the handshake is disconnected with one log line, and
     ["a hello cut short", frame(hello().subarray(0, 15)), /^log cut off: closed$/],
   ];
 
+  test.each(cases)("%s, however often it tries", async (_, bytes, line) => {
+    const [node] = await nodes(2);
+    await node.endpoint.listen();
+    for (let attempt = 0; attempt < 3; attempt++) await shownOut(node.address.port, bytes);
+    expect(node.lines).toEqual([expect.stringMatching(line)]);
+  });
+
   test("every kind, while two nodes talk", async () => {
     const addresses = (await freePorts(2)).map((port) => ({ host: "127.0.0.1", port }));
     const [low, high] = addresses.map((_, self) => new Node(self, addresses)) as [Node, Node];
@@ -291,11 +304,10 @@ describe("a peer that fails the handshake is disconnected with one log line, and
     await high.sees("up 0");
     const { port } = addresses[0]!;
 
-    for (const [name, bytes, line] of cases) {
-      low.lines.length = 0;
-      await shownOut(port, bytes);
-      expect(low.lines, `after ${name}`).toEqual([expect.stringMatching(line)]);
-    }
+    low.lines.length = 0;
+    for (const [, bytes] of cases) await shownOut(port, bytes);
+    const reasons = new Set(cases.map(([, , line]) => line.source));
+    expect(low.lines).toEqual([...reasons].map((reason) => expect.stringMatching(new RegExp(reason))));
 
     low.lines.length = 0;
     await shownOut(port, frame(hello()).subarray(0, 9), true);
@@ -357,9 +369,10 @@ describe("with mutual TLS", () => {
     ["shows another authority's certificate", theirs],
     ["shows another authority's certificate and trusts ours", { ...theirs, ca: ours.ca }],
     ["speaks in the clear", null],
-  ])("who %s is not let in", async (_, secure) => {
+  ])("who %s is not let in, and is logged once", async (_, secure) => {
     const [low, high] = await meet(ours, secure);
-    await low.sees(/^log /);
+    await Promise.all([low.sees(/^log /), high.misses(4)]);
+    expect(low.lines).toHaveLength(1);
     expect([...low.lines, ...high.lines].filter((line) => line.startsWith("up"))).toEqual([]);
   });
 });
