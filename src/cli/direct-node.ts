@@ -1,8 +1,7 @@
 /** The process of a node that a run has started with `directLaunchOf`. It may hold the nodes of later runs too; see `KeptNodes`. */
 import { on } from "node:events";
-import { deserialize } from "node:v8";
 import { readNodeKeys } from "../bench/plan/key-files.ts";
-import type { DirectStart } from "../hosts/runtime/processes/node-process.ts";
+import { readStart, type DirectStart } from "../hosts/runtime/processes/node-process.ts";
 import type { ProcessRuntime } from "../hosts/runtime/processes/process-runtime.ts";
 import { serving } from "./serving.ts";
 
@@ -10,7 +9,7 @@ export const serveDirectly = (): Promise<void> =>
   serving(async (fail) => {
     let runtime: ProcessRuntime | null = null;
     for await (const [message] of on(process, "message")) {
-      const start = deserialize(Buffer.from(message as string, "base64")) as DirectStart | null;
+      const start = readStart(message as string);
       runtime?.close();
       runtime = start && (await serve(start, fail));
     }

@@ -1,4 +1,5 @@
 /** Writes the configuration of a cluster on this machine, and runs it with a process for each node. */
+import { generateKeySync } from "node:crypto";
 import { join } from "node:path";
 import type { RunOutcome } from "../../hosts/runtime/coordinator/outcome.ts";
 import { freePorts } from "../../hosts/runtime/processes/ports.ts";
@@ -22,7 +23,6 @@ export const inProcesses = async ({
   const addresses = (await freePorts(layout.nodes + settings.loads)).map((port) => ({ host: "127.0.0.1", port }));
   const { manager, ...nodes } = nodesInFile(layout, plan.partitioning, addresses);
   const cluster: Given = {
-    // The name is unique, so leftover processes of a crashed run cannot join.
     name: `run-${process.pid}-${addresses[0]!.port}`,
     protocol: run.protocol.url,
     options: run.protocol.options,
@@ -37,7 +37,8 @@ export const inProcesses = async ({
     split: splitOf(plan.harness, run.protocol),
     durability: plan.durability,
     data: "data",
-    insecure: false,
+    // The cluster gets a secret of its own below, and so needs none from a file.
+    insecure: true,
     ...(settings.byzantine === true && { keys: "keys" }),
   };
   const gaining = plan.harness.tuning && choosesBatch(); // It watches the machine while the modules load.
@@ -48,7 +49,9 @@ export const inProcesses = async ({
     const [config, gains] = await Promise.all([configOf(cluster, join(scratch, "cluster")), gaining]);
     const endBatchWork = gains ? workAsBatch() : null;
     const scheduling = endBatchWork ? "batch" : schedulingNow();
-    const outcome = await runInProcesses(config, settings, hooks, signal, kept).finally(endBatchWork);
+    // This keeps out other users, and also the leftover processes of a crashed run.
+    const secret = generateKeySync("hmac", { length: 256 });
+    const outcome = await runInProcesses({ ...config, secret }, settings, hooks, signal, kept).finally(endBatchWork);
     return { ...outcome, scheduling };
   });
 };

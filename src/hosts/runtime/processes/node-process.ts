@@ -1,7 +1,8 @@
 /** Starts our own nodes as child processes. */
 import { fork } from "node:child_process";
+import { createSecretKey } from "node:crypto";
 import { fileURLToPath } from "node:url";
-import { serialize } from "node:v8";
+import { deserialize, serialize } from "node:v8";
 import { Layout } from "../../../cluster/group/layout.ts";
 import { inheritedScratch } from "../../plugins/scratch-files.ts";
 import { Child } from "../../supervisor/child.ts";
@@ -23,6 +24,11 @@ export interface Launch {
 export interface DirectStart {
   readonly config: ClusterConfig;
   readonly node: number;
+}
+
+/** A `KeyObject` cannot be serialized, so the secret is sent as bytes. */
+interface SentStart extends Omit<DirectStart, "config"> {
+  readonly config: Omit<ClusterConfig, "secret"> & { readonly secret: Uint8Array | undefined };
 }
 
 const launcher = fileURLToPath(new URL("../../../../bin/run.js", import.meta.url));
@@ -61,10 +67,23 @@ export type Ended = (code: number | null, signal: string | null, tail: readonly 
 
 /**
  * Tells the process to start a node, or to stop its current node if `start` is null. Errors are ignored, because the end of a
- * process is reported anyway.
+ * process is reported anyway. The secret also goes through this channel, because other users can read a process's arguments.
  */
-export const sendStart = (child: Child, start: DirectStart | null): void =>
-  void child.process.send(serialize(start).toString("base64"), () => {});
+export const sendStart = (child: Child, start: DirectStart | null): void => {
+  const sent: SentStart | null = start && {
+    ...start,
+    config: { ...start.config, secret: start.config.secret?.export() },
+  };
+  child.process.send(serialize(sent).toString("base64"), () => {});
+};
+
+/** Reads a message of `sendStart`. */
+export const readStart = (message: string): DirectStart | null => {
+  const sent = deserialize(Buffer.from(message, "base64")) as SentStart | null;
+  if (sent === null) return null;
+  const { secret, ...config } = sent.config;
+  return { ...sent, config: { ...config, ...(secret && { secret: createSecretKey(secret) }) } };
+};
 
 /** Calls `ended` once the node has exited and all its output has arrived. */
 export const startNode = ({ file, args, mayBetray, direct }: Launch, ended: Ended, tuning = true): Child => {
