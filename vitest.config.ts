@@ -43,6 +43,7 @@ const common: TestUserConfig = {
   },
   execArgv: shortRunOptions,
   setupFiles: [
+    "test/support/config-home.ts",
     "test/support/cpu-meter.ts",
     "test/equality.ts",
     "test/support/guard.ts",

@@ -33,7 +33,9 @@ const relayTo = async (address: string, rttMs: number): Promise<string> => {
 };
 
 async function start(name: string, given: object, rows: number[][]): Promise<void> {
-  const cluster = await clusterOf(3, rows.length - 3, { options: { electionTimeout: 60_000 }, ...given });
+  // The proof of a secret does not pass through a relay.
+  const common = { options: { electionTimeout: 60_000 }, insecure: true };
+  const cluster = await clusterOf(3, rows.length - 3, { ...common, ...given });
   // Only the run's file names the sites, which the nodes must not mind.
   written(folder, `${name}.yaml`, { ...cluster, sites: ["A", "B", "C"] });
   for (const [node, row] of rows.entries()) {

@@ -1,5 +1,4 @@
 /** Turns the content of a cluster file into a configuration. A run that describes its own cluster needs no parser for that. */
-import { createSecretKey, type KeyObject } from "node:crypto";
 import { dirname, resolve } from "node:path";
 import { capabilitiesOf } from "../../sdk/core/capabilities.ts";
 import { UsageError } from "../../sdk/core/errors.ts";
@@ -9,6 +8,7 @@ import type { ClusterShape, Layout, Partitioning } from "../../cluster/group/lay
 import { loadProtocol, resolvePlugin, validateOptions } from "../../hosts/plugins/modules.ts";
 import { programOf } from "../../hosts/runtime/node/settings.ts";
 import { fingerprintOf, type ClusterConfig } from "../../hosts/runtime/processes/config.ts";
+import { readSecret, userSecret } from "../../hosts/runtime/processes/secret-file.ts";
 import { asJournaled, withFormerOptions } from "../../hosts/runtime/processes/stored-options.ts";
 import type { Secure } from "../../hosts/transport/tcp/endpoint.ts";
 import { version } from "../result/environment.ts";
@@ -90,7 +90,7 @@ export const configOf = async (given: Given, file: string, discovers = false): P
     ...(insecure && { insecure }),
     ...(given.keys !== undefined && { keys: keysOf(file, name, given.keys, nodes) }),
     secure: tls === undefined ? null : new Certificates(tls, file),
-    ...(given.secret !== undefined && { secret: secretOf(file, given.secret) }),
+    ...secretOf(given, file),
   };
   const shared = withFormerOptions(config);
   return asJournaled({ ...config, fingerprint: fingerprintOf(version, protocol.name, shared.protocolOptions, shared) });
@@ -230,13 +230,13 @@ class Certificates implements Secure {
   }
 }
 
-const shortestSecret = 16;
-
-const secretOf = (file: string, path: string): KeyObject => {
-  const text = textOf(file, "secret", path).trim();
-  if (text.length < shortestSecret)
-    throw new UsageError(`${file}: secret: ${path} is too short; allowed: ${shortestSecret} or more characters`);
-  return createSecretKey(text, "utf8");
+const secretOf = ({ secret, tls, insecure }: Given, file: string): Pick<ClusterConfig, "secret"> => {
+  try {
+    if (secret !== undefined) return { secret: readSecret(resolve(dirname(file), secret)) };
+    return tls === undefined && !insecure ? { secret: userSecret() } : {};
+  } catch (error) {
+    return naming(`${file}: secret`)(error);
+  }
 };
 
 const textOf = (file: string, name: string, path: string): string => {

@@ -333,12 +333,6 @@ test.each([
   expectRefusal(await runCommand(`serve ${flags}`.trim().split(" "), folder), subject);
 });
 
-test("tokens are refused if any program could ask the replicas instead", async () => {
-  writeFileSync(join(folder, "open.yaml"), "name: open\nprotocol: raft\nreplicas: [127.0.0.1:7000]\n");
-  writeFileSync(join(folder, "one-token"), "t".repeat(16));
-  expectRefusal(await runCommand("serve --cluster open.yaml --tokens one-token".split(" "), folder), "--tokens");
-});
-
 test("a data folder that takes no file is refused", async () => {
   mkdirSync(join(folder, "blocked", "cluster.yaml.new"), { recursive: true });
   expectRefusal(await runCommand(["serve", "-p", "raft", "--data", "blocked"], folder), "--data blocked");

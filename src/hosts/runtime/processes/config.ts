@@ -51,9 +51,9 @@ export interface ClusterConfig {
   /** Replicas may differ in this, so it is not part of the fingerprint. */
   readonly split?: Exclude<Split, "alternate">;
   readonly secure: Secure | null;
-  /** Only those who have this can connect to a node. */
+  /** Only those who have this can connect to a node. By default it is the user's own; see secret-file.ts. */
   readonly secret?: KeyObject;
-  /** This is true if the file allows other machines without TLS. */
+  /** This is true if the file allows other machines without TLS, and other users without a secret. */
   readonly insecure?: boolean;
   /** Every cluster of a Byzantine protocol has these. */
   readonly keys?: KeyFolder;
