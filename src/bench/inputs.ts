@@ -119,9 +119,13 @@ export const forFigures = <S extends { readonly result: ResultFile }>(sources: r
       ...(run.varied && { varied: shortened(run.varied) }),
       ...(reached.has(run.openLoop?.raisedFrom ?? -1) && { openLoop: { ...run.openLoop!, autoOutstanding: true } }),
     }));
-    const labelOf = (key: string, value: string | number) =>
-      runs[stored.findIndex(({ varied }) => varied?.[key] === value)]?.varied![key] ?? short(value);
-    const vary = sweep?.vary.map((axis) => ({ ...axis, values: axis.values.map((value) => labelOf(axis.key, value)) }));
+    const vary = sweep?.vary.map((axis) => {
+      const byValue = Map.groupBy(runs, (_, run) => stored[run]!.varied?.[axis.key]);
+      return {
+        ...axis,
+        values: axis.values.map((value) => byValue.get(value)?.[0]!.varied![axis.key] ?? short(value)),
+      };
+    });
     return { ...source, result: { ...source.result, runs, ...(sweep && { sweep: { ...sweep, vary } }) } };
   });
 };

@@ -25,15 +25,22 @@ const unsteadyRules: readonly string[] = ["dispersion", "unsteady", "warmup"];
  * for what people read, and must decide nothing.
  */
 export function withoutLoneNoise(runs: readonly RunResult[]): RunResult[] {
-  const points = Map.groupBy(runs, pointOf);
   const areSingle = areSingleLiveRuns(runs);
+  const points = new Map(
+    [...Map.groupBy(runs, pointOf)].map(([point, repeats]) => {
+      const sound = rankable(repeats);
+      const rules = new Set(repeats.flatMap(({ warnings }) => warnings.map(({ rule }) => rule)));
+      const warnedBy = new Map([...rules].map((rule) => [rule, sound.filter((one) => warned(one, rule))]));
+      const isExplained = areSingle || repeats.some((one) => warned(one, "machine") || warned(one, "stolen"));
+      return [point, { sound, warnedBy, isExplained }];
+    }),
+  );
   return runs.map((run) => {
-    const repeats = points.get(pointOf(run))!;
-    const others = rankable(repeats).filter((other) => other !== run);
-    const isExplained = areSingle || repeats.some((one) => warned(one, "machine") || warned(one, "stolen"));
+    const { sound, warnedBy, isExplained } = points.get(pointOf(run))!;
+    const isOther = (other: RunResult): boolean => other !== run;
     const isLone = (warning: Warning): boolean =>
       (isExplained && unsteadyRules.includes(warning.rule)) ||
-      (mayBeNoise(warning) && others.length > 0 && !others.some((other) => warned(other, warning.rule)));
+      (mayBeNoise(warning) && sound.some(isOther) && !warnedBy.get(warning.rule)!.some(isOther));
     return run.warnings.some(isLone) ? { ...run, warnings: run.warnings.filter((one) => !isLone(one)) } : run;
   });
 }

@@ -68,10 +68,9 @@ function isLater(
   points: readonly (SweepPoint & { readonly kind: string; readonly quantile: string })[],
 ): boolean {
   const own = points.filter((point) => point.series === label);
+  const byPlace = Map.groupBy(own, ({ kind, quantile, x }) => `${kind} ${quantile} ${x}`);
   return own.some((execute) => {
-    const commit = own.find(
-      ({ kind, quantile, x }) => kind === "commit" && quantile === execute.quantile && x === execute.x,
-    );
+    const commit = byPlace.get(`commit ${execute.quantile} ${execute.x}`)?.[0];
     return execute.kind === "execute" && commit !== undefined && execute.median >= commit.median * later;
   });
 }

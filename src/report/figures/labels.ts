@@ -1,5 +1,6 @@
 /** Fits the labels and legends of figures into the room that they have. */
 import type { Series } from "../series/setting.ts";
+import { cached } from "../series/cached.ts";
 import { valueNamed } from "../series/spoken.ts";
 import { panelName } from "../series/sweep-points.ts";
 import type { SeriesStyle } from "../series/style.ts";
@@ -23,12 +24,19 @@ export function wrap(text: string, width: number): string[] {
   return brokenUp(words, (line) => widthOf(line) <= width || whole.some((word) => word.startsWith(line)));
 }
 
-/** Rewords the name of a panel of these series for readers, from "valueBytes 4096" to "4 KiB values". */
-export function spoken(panel: string, series: readonly Series[]): string {
+const variedIn = cached((series: readonly Series[]) => {
   const runs = series.flatMap((one) => one.runs.map(({ result }) => result));
   const varied = runs.flatMap((run) => Object.entries(run.varied ?? {}));
-  const names = new Map(varied.map(([key, value]) => [panelName({ [key]: value }), valueNamed(key, value, runs)]));
-  return panel.replaceAll(/[^,: ](?:[^,:]|,(?=\d))*/g, (part) => names.get(part) ?? part);
+  return { runs, values: new Map(varied.map(([key, value]) => [panelName({ [key]: value }), [key, value] as const])) };
+});
+
+/** Rewords the name of a panel of these series for readers, from "valueBytes 4096" to "4 KiB values". */
+export function spoken(panel: string, series: readonly Series[]): string {
+  const { runs, values } = variedIn(series);
+  return panel.replaceAll(/[^,: ](?:[^,:]|,(?=\d))*/g, (part) => {
+    const named = values.get(part);
+    return named ? valueNamed(...named, runs) : part;
+  });
 }
 
 /** Returns an expression that gives each of `values` its own result. */

@@ -88,9 +88,10 @@ export function throughputLatency(axis: string, whole: Setting, medium: Medium):
 /** Returns a point for each load and quantile, and the names of their panels. */
 function pointsOver(key: string, setting: Setting) {
   const throughputs = sweepPoints(throughputMeasure, key, setting);
+  const byPlace = Map.groupBy(throughputs, ({ series, x, panel }) => JSON.stringify([series, x, panel]));
   const all = quantiles.flatMap(({ name, at }) =>
     sweepPoints({ of: latencyOf("response", at) }, key, setting).map(({ series, x, panel, median, ...others }) => {
-      const reached = throughputs.find((point) => point.series === series && point.x === x && point.panel === panel)!;
+      const reached = byPlace.get(JSON.stringify([series, x, panel]))![0]!;
       return {
         quantile: headingOf(panel, name),
         series,

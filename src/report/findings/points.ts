@@ -1,5 +1,6 @@
 /** The points at which series are compared, and the words that name a set of them. */
 import { rankable } from "../../bench/result/accidents.ts";
+import { cached } from "../series/cached.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import { distinct } from "../../sdk/core/lists.ts";
 import { panelOf, without } from "../series/families.ts";
@@ -41,7 +42,9 @@ export function pointsOf(setting: Setting, key: string | null): Point[] {
   const placed = setting.series.map(({ label, subject, runs }) => ({
     name: label,
     subject,
-    byPanel: Map.groupBy(runs, (run) => panelName(panelOf(run, key, setting))),
+    byPoint: Map.groupBy(runs, (run) =>
+      JSON.stringify([panelName(panelOf(run, key, setting)), run.result.varied![key]]),
+    ),
   }));
   const words = new Map(
     setting.series
@@ -51,10 +54,11 @@ export function pointsOf(setting: Setting, key: string | null): Point[] {
         return [panelName(panel), settingsNamed(without(panel, unusedKeysIn([run.result])), setting.runs)];
       }),
   );
+  const values = valuesIn(setting.runs, key);
   return panelsIn(setting, key).flatMap((panel) =>
-    valuesIn(setting.runs, key).flatMap((x) => {
-      const entries = placed.flatMap(({ byPanel, ...series }) => {
-        const runs = (byPanel.get(panel) ?? []).map(({ result }) => result).filter(({ varied }) => varied![key] === x);
+    values.flatMap((x) => {
+      const entries = placed.flatMap(({ byPoint, ...series }) => {
+        const runs = (byPoint.get(JSON.stringify([panel, x])) ?? []).map(({ result }) => result);
         return runs.length === 0 ? [] : [{ ...series, runs }];
       });
       return entries.length === 0 ? [] : [{ key, x, panel, settings: words.get(panel)!, entries }];
@@ -88,10 +92,10 @@ export function seriesAt(points: readonly Point[]): [name: string, entries: Entr
 }
 
 /** Counts the series that each point should have. One that several versions have divided counts once. */
-export function subjectsAt(points: readonly Point[]): number {
-  return new Set(withoutBaselines(points).flatMap(({ entries }) => entries.map(({ name, subject = name }) => subject)))
-    .size;
-}
+export const subjectsAt = cached(
+  (points: readonly Point[]): number =>
+    new Set(withoutBaselines(points).flatMap(({ entries }) => entries.map(({ name, subject = name }) => subject))).size,
+);
 
 export function byPanel(points: readonly Point[]): Point[][] {
   return [...Map.groupBy(points, ({ panel }) => panel).values()];
@@ -149,9 +153,9 @@ export function where(some: readonly Point[], all: readonly Point[]): string {
   if (all[0]!.key === null) return "";
   if (some.length === all.length)
     return all.length === 1 ? at(all[0]!) : `in every ${all[0]!.key === "scenario" ? "scenario" : "case"}`;
-  const panels = byPanel(all);
+  const [panels, chosen] = [byPanel(all), new Set(some)];
   const locations = panels.flatMap((points) => {
-    const own = points.filter((point) => some.includes(point));
+    const own = points.filter((point) => chosen.has(point));
     if (own.length === 0) return [];
     return [{ values: own.length === points.length ? "" : atValues(own, points), panel: points[0]! }];
   });
@@ -171,8 +175,9 @@ export function where(some: readonly Point[], all: readonly Point[]): string {
 /** Lists values as in "0 to 0.1, 0.5 and 1". Three or more consecutive numbers form a range. */
 function spans(some: readonly Point[], all: readonly Point[]): string {
   const groups: Point[][] = [];
+  const previous = new Map(all.map((point, index) => [point, all[index - 1]]));
   for (const point of some) {
-    const follows = isOrdered(point) && all[all.indexOf(point) - 1] === groups.at(-1)?.at(-1);
+    const follows = isOrdered(point) && previous.get(point) === groups.at(-1)?.at(-1);
     if (follows && groups.length > 0) groups.at(-1)!.push(point);
     else groups.push([point]);
   }
@@ -207,11 +212,12 @@ export function affected(points: readonly Point[], holds: (run: RunResult, point
     const some = distinct(own.map(({ point }) => point));
     return some.length === points.length ? "" : where(some, points);
   });
+  const places = new Map<Point, string>();
   const every = total === 1 ? "the run" : total === 2 ? "both runs" : `all ${total} runs`;
   return {
     count:
       found.length === total ? every : `${found.length} of ${total} runs (${list(bySeries.map(([name]) => name))})`,
     locations: [...byLocation].map(([location, own]) => phrase(list(own.map(([name]) => name)), location)).join("; "),
-    runs: found.map(({ name, point, run }) => ({ name: phrase(name, at(point)), run })),
+    runs: found.map(({ name, point, run }) => ({ name: phrase(name, places.getOrInsertComputed(point, at)), run })),
   };
 }

@@ -1,5 +1,6 @@
 /** The names that people read for things that JSON and CSV store under short keys. */
 import { lan } from "../../bench/plan/flags.ts";
+import { cached } from "./cached.ts";
 import type { Limit, RunResult } from "../../bench/result/result.ts";
 import type { ReadKind } from "../../sdk/core/read-kind.ts";
 import { hasShares, sharesOf } from "../../cluster/network/shares.ts";
@@ -52,11 +53,13 @@ export const hasSites = ({ topology, clientSites }: RunResult): boolean =>
   clientSites !== undefined || (topology !== null && topology !== lan);
 
 /** Returns what a group of clients belongs to in these runs. */
-export const placeIn = (runs: readonly RunResult[]): "site" | "replica" =>
-  runs.length > 0 && !runs.some(hasSites) ? "replica" : "site";
+export const placeIn = cached((runs: readonly RunResult[]): "site" | "replica" =>
+  runs.length > 0 && !runs.some(hasSites) ? "replica" : "site",
+);
 
-export const haveShares = (runs: readonly RunResult[]): boolean =>
-  runs.some(({ clientSites }) => hasShares(clientSites));
+export const haveShares = cached((runs: readonly RunResult[]): boolean =>
+  runs.some(({ clientSites }) => hasShares(clientSites)),
+);
 
 /** Returns what `--clients` counts the clients of in these runs. */
 export const loadUnitIn = (runs: readonly RunResult[]): string => (haveShares(runs) ? "share" : placeIn(runs));
@@ -74,9 +77,18 @@ export const averaged = (runs: readonly RunResult[]): string => `averaged over $
 export const titleIn = ({ workload, workloadTitles = {} }: RunResult, key: string): string | undefined =>
   Object.entries(workloadTitles).find(([option]) => [option, `${workload.name}.${option}`].includes(key))?.[1];
 
+/** Returns the first run with each value of each varied key. */
+const firstRunsIn = cached((runs: readonly RunResult[]) => {
+  const first = new Map<string, Map<unknown, RunResult>>();
+  for (const run of runs)
+    for (const [key, value] of Object.entries(run.varied ?? {}))
+      first.getOrInsert(key, new Map()).getOrInsert(value, run);
+  return first;
+});
+
 /** Returns the title of a value of a varied key, or undefined if it has none. */
 export function valueTitle(key: string, value: unknown, runs: readonly RunResult[]): string | undefined {
-  const run = runs.find(({ varied }) => varied?.[key] === value);
+  const run = firstRunsIn(runs).get(key)?.get(value);
   return run && titleIn(run, key);
 }
 

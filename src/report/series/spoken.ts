@@ -1,5 +1,6 @@
 /** Names the values of varied keys as a person would say them, such as "4 KiB values". CSV and JSON keep their own names. */
 import type { Conditions } from "../../bench/result/conditions.ts";
+import { cached } from "./cached.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import { size } from "../text.ts";
 import { connectionNames, loadUnitIn, readNames, titleIn, transportNames, valueTitle } from "./names.ts";
@@ -38,9 +39,19 @@ export function valueWord(key: string, value: Conditions[string], runs: Runs = [
   return String(scaled(key, value));
 }
 
+/** Returns the varied keys whose values are words to which a workload gives titles. */
+const titledKeysIn = cached(
+  (runs: Runs) =>
+    new Set(
+      runs.flatMap((run) =>
+        Object.keys(run.varied ?? {}).filter((key) => typeof run.varied![key] === "string" && titleIn(run, key)),
+      ),
+    ),
+);
+
 /** `values` are `valueWord`s, as in "0 to 10", for which this returns "0 to 10 % conflicts". */
 export function valuesNamed(key: string, values: string, runs: Runs): string {
-  if (runs.some((run) => titleIn(run, key) && typeof run.varied?.[key] === "string")) return values;
+  if (titledKeysIn(runs).has(key)) return values;
   if (isSync(key) && /\d$/.test(values)) return `syncs of ${values} ms`;
   if (timeNamed(key, runs) !== null) return `${key === "topology" ? "round trips of " : `${key}=`}${values} ms`;
   if (key === "leader" && /^(best|worst)$/.test(values)) return `the ${values} leader`;

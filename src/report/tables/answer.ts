@@ -110,8 +110,9 @@ export function mapTable(metric: Metric, all: readonly Standing[]): AnswerTable 
   const points = all.map(({ point }) => point);
   const { unit } = metric.measure;
   const axis = byValue(points).map(([point]) => point!);
+  const byPoint = Map.groupBy(all, ({ point }) => JSON.stringify([point.panel, point.x]));
   const cellAt = (panel: string, x: Point["x"]): string => {
-    const standing = all.find(({ point }) => point.panel === panel && point.x === x);
+    const standing = byPoint.get(JSON.stringify([panel, x]))?.[0];
     if (standing === undefined) return "–";
     const { who, lead, signs } = winnersOf(standing);
     const value = who && standing.best[0] ? valueText(standing.best[0]) : "";
