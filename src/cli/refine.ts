@@ -5,6 +5,7 @@ import type { ResultFile } from "../bench/result/result.ts";
 import type { SweepFolder } from "../bench/sweep/folder.ts";
 import { sweepOf, type SweepPlan } from "../bench/sweep/plan.ts";
 import { planPoints, whatChanged } from "../bench/sweep/refine.ts";
+import { excessOf, plannedBytes } from "../bench/sweep/size.ts";
 import { crossingSentences, nextPoints } from "../report/findings/refinement.ts";
 import { refinedAxis } from "../report/series/sweep.ts";
 import { prose } from "../report/terminal/terminal.ts";
@@ -44,12 +45,15 @@ export const addPoints = async (command: Command, folder: SweepFolder): Promise<
   const { result } = folder.results;
   const wanted = nextPoints(result);
   if (wanted.length === 0) return false;
-  const changed = await whatChanged(folder.plan, result.runs, process.cwd());
-  if (changed !== null) {
-    command.logToStderr(`paxbench: warning: crossings are not refined further: ${changed}`);
+  const stop = (reason: string): false => {
+    command.logToStderr(`paxbench: warning: crossings are not refined further: ${reason}`);
     return false;
-  }
+  };
+  const changed = await whatChanged(folder.plan, result.runs, process.cwd());
+  if (changed !== null) return stop(changed);
   const points = await planPoints(folder.plan, refinedAxis(result)!.key, wanted, process.cwd());
+  if (excessOf({ ...folder.plan, rounds: [...folder.plan.rounds!, points] }, plannedBytes) !== null)
+    return stop("further runs would be too many for one result");
   folder.refine(points);
   return points.length > 0;
 };

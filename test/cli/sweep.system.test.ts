@@ -125,7 +125,7 @@ describe("paxbench sweep", () => {
     appendFileSync(join(folder, "mine/log.ts"), "// changed\n");
     const again = await paxbench(mine);
     expect(again.code).toBe(0);
-    expectTexts(again.stderr.trimEnd().split("\n"), /0 of 3.*repeating 1/, /warning: .*saturate/);
+    expectTexts(again.stderr.trimEnd().split("\n"), /0 of 3.*repeating 1/, /edited.earlier.1/, /warning: .*saturate/);
     const [after] = sources();
     expect([before === after, sources()]).toEqual([false, [after, after, after]]);
     const points = readFileSync(join(folder, "edited/tables/points-by-clients.csv"), "utf8");

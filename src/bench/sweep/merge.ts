@@ -1,6 +1,7 @@
 /** Merges the shards of a sweep into the folder that the whole sweep would have written on one machine. */
 import { existsSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import { UsageError } from "../../sdk/core/errors.ts";
 import { missingShards } from "../../sdk/text/shard.ts";
 import type { KeptRun } from "../run/result-folder.ts";
@@ -44,6 +45,7 @@ export const mergeSweep = async (
     throw new UsageError(`--out ${out}: the folder has a sweep of other protocols; name a new or empty folder`);
   if (differencesOf(planIn(folder.results.path), whole).length > 0)
     throw new UsageError(`--out ${out}: the folder has a sweep of another version; name a new or empty folder`);
+  folder.setAside(runs.filter(({ index, run }) => !isDeepStrictEqual(folder.kept.get(index), run)));
   for (const { path, index, run } of runs) {
     for (const name of filesOf(run)) folder.results.write(name, readFileSync(join(path, name), "utf8"));
     folder.adopt(index, run);
