@@ -19,6 +19,12 @@ const [save, restore, serveHidden, restoreServed, serveAgain] = commandsOf({ pat
 const succeed = (words, folder) =>
   vi.waitFor(async () => expect(await runCommand(words, folder)).toMatchObject({ code: 0 }), { timeout: 60_000 });
 
+const start = (id, file) => {
+  const node = new NodeProcess("replica", id, file);
+  onTestFinished(() => node.end("SIGKILL"));
+  return node;
+};
+
 const served = async (flags, folder) => {
   const service = await Service.start([...flags, "--timeout", "60s"], folder);
   onTestFinished(() => service.stop());
@@ -29,11 +35,6 @@ test("a restored cluster with a new name keeps serving when a former replica ret
   const folder = folderWith();
   const cluster = await clusterOf(3, 0, { durability: undefined });
   const former = written(folder, "former.yaml", cluster);
-  const start = (id, file) => {
-    const node = new NodeProcess("replica", id, file);
-    onTestFinished(() => node.end("SIGKILL"));
-    return node;
-  };
   const file = written(folder, "cluster.yaml", cluster);
   const nodes = [0, 1, 2].map((id) => start(id, file));
   await Promise.all(nodes.map((node) => node.listening()));
