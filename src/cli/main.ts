@@ -3,7 +3,7 @@ import { userInfo } from "node:os";
 import { concealedIn, stackWithoutPasswords } from "../hosts/external/passwords.ts";
 import { writeToStderr } from "../hosts/plugins/worker-console.ts";
 import { UsageError } from "../sdk/core/errors.ts";
-import { namesHarness, uncaughtInPlugin } from "../sdk/core/thrown.ts";
+import { namesHarness, OutOfMemoryError, uncaughtInPlugin } from "../sdk/core/thrown.ts";
 import { onNotice } from "../sdk/text/notices.ts";
 import { help, versions } from "./help.ts";
 import { guardOutput, isOutputError } from "./output.ts";
@@ -58,6 +58,10 @@ function standInForAccount(): void {
 /** Handles an uncaught exception. If none of our files is on the stack, it came from a plug-in's timer or promise. */
 function onUncaught(error: unknown): void {
   if (isOutputError(error)) return;
+  if (error instanceof OutOfMemoryError) {
+    writeToStderr(Buffer.from(`${wrapped(`paxbench: ${error.message}`)}\n`));
+    exit(defect);
+  }
   const stack = stackWithoutPasswords((error instanceof Error ? error.stack : undefined) ?? String(error));
   const ours = namesHarness(stack);
   const line = `paxbench: ${oneLine(uncaughtInPlugin(stack))}`;

@@ -2,7 +2,7 @@
  * Executes decided commands, each once, and passes their requests to the shards. It owns the replicated state that
  * concerns the whole group: the set of executed commands and the members.
  */
-import { Reader, Writer } from "../../sdk/core/bytes.ts";
+import { Reader } from "../../sdk/core/bytes.ts";
 import { commandName, counterOf, noop, originOf, wantedMembers, type Command } from "../../sdk/core/command.ts";
 import { noReplicas, type ReplicaSet } from "../../sdk/core/ids.ts";
 import { IntervalSet, readIntervals, writeIntervals } from "../../sdk/core/interval-set.ts";
@@ -14,7 +14,7 @@ import { ConfChangeChecker } from "./conf-change-checker.ts";
 import type { Contention } from "./contention.ts";
 import type { EngineSettings } from "./env.ts";
 import type { Observer } from "./host.ts";
-import { plainFormat, requireFormat, type StateMachine } from "./machine.ts";
+import { plainFormat, requireFormat, snapshotWriter, type StateMachine } from "./machine.ts";
 import { RangeRouter } from "./range-router.ts";
 import { Shard, type Progress, type RequestExecutor, type ShardHost } from "./shard.ts";
 
@@ -150,7 +150,7 @@ export class Executor implements Progress {
    *     format | executed commands | machine | members | machine's extension | sessions
    */
   snapshot(canonical = false): Uint8Array {
-    const writer = new Writer();
+    const writer = snapshotWriter(this.machine.snapshotBytes?.() ?? 0);
     writer.byte(this.machine.snapshotFormat ?? plainFormat);
     for (const { intervals } of this.#executed) writeIntervals(writer, intervals);
     this.machine.snapshot(writer, canonical);

@@ -2,12 +2,25 @@
  * The interface between the engine and the replicated state. The implementations are in src/cluster/machines. The engine adds
  * what all of them need: sessions, exactly-once execution and the members of the group.
  */
-import { DecodeError, type Reader, type Writer } from "../../sdk/core/bytes.ts";
+import { DecodeError, Writer, type Reader } from "../../sdk/core/bytes.ts";
 import type { Operation, OperationResult } from "../../sdk/core/operation.ts";
 import type { RequestTable } from "../../sdk/core/request-table.ts";
 
 /** Snapshots have the first of these formats unless their machine has taken part in transactions, has etcd's keys, or is a user's. */
 export const [plainFormat, transactionsFormat, etcdFormat, userFormat] = [3, 4, 5, 6];
+
+/** An entry of a snapshot has about this many bytes of numbers, beside its key and its value. */
+export const entryBytes = 16;
+
+/**
+ * Returns a writer with room for a snapshot of about this size. One that had to grow would leave its former buffers behind, which
+ * are together as large as the snapshot again. The spare room takes no memory unless it is written.
+ */
+export const snapshotWriter = (bytes: number): Writer => {
+  const writer = new Writer();
+  writer.reserve(Math.ceil(bytes * 1.125));
+  return writer;
+};
 
 /** Returns the format, or throws a `DecodeError` if the machine cannot install a snapshot that has it. */
 export const requireFormat = (format: number, machine: StateMachine): number => {
@@ -58,6 +71,8 @@ export interface StateMachine {
 
   /** The format that `snapshot` needs for the present state (see executor.ts). The default is `plainFormat`. */
   readonly snapshotFormat?: number;
+  /** Estimates how many bytes `snapshot` and the extension would write, without copying any. */
+  snapshotBytes?(): number;
   /** With `canonical`, replicas that have applied the same requests must write the same bytes. */
   snapshot(writer: Writer, canonical?: boolean): void;
   /** Replaces the state by what `snapshot` wrote in that format (see executor.ts). Throws a `DecodeError`. */

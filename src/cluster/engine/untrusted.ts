@@ -2,7 +2,7 @@ import { DecodeError, type Reader } from "../../sdk/core/bytes.ts";
 import { InvariantError } from "../../sdk/core/assert.ts";
 import type { ReplicaId } from "../../sdk/core/ids.ts";
 import type { Protocol, Replica, Tagged } from "../../sdk/core/protocol.ts";
-import { thrown } from "../../sdk/core/thrown.ts";
+import { OutOfMemoryError, thrown } from "../../sdk/core/thrown.ts";
 import type { Observer } from "./host.ts";
 
 /**
@@ -26,6 +26,8 @@ export const deliverUntrusted = (
     frame.expectDone();
     replica.onMessage(from, message);
   } catch (error) {
+    // No message is at fault, and the replica would diverge if it went on without the command.
+    if (error instanceof OutOfMemoryError) throw error;
     const isExpected = error instanceof InvariantError || error instanceof DecodeError;
     const reason = isExpected ? error.message : thrown(error);
     if (persisted() === before) observer.dropped?.(from, reason);

@@ -76,6 +76,10 @@ export class NodeJournal {
     return this.#journal.isRewriting;
   }
 
+  isWorthCompacting(bytes: number): boolean {
+    return this.#journal.isWorthCompacting(bytes);
+  }
+
   compact(records: GroupRecords): void {
     this.#journal.compact(this.#joined(records));
   }

@@ -33,13 +33,20 @@ export const uncaughtInPlugin = (stack: string): string => {
   return `a plug-in threw an uncaught exception, for example in a timer: ${what} (${frame})`;
 };
 
+/** A replica could not allocate what a decided command needs, so it must stop. The message has the remedy. */
+export class OutOfMemoryError extends Error {
+  override readonly name = "OutOfMemoryError";
+}
+
 /** Returns a message with a remedy if the error or one of its causes says that memory ran out, and otherwise null. */
 export const outOfMemory = (error: unknown): string | null => {
   if (!(error instanceof Error)) return null;
-  // V8 gives this error no code.
-  if (error.message.includes("Array buffer allocation failed"))
+  if (error instanceof OutOfMemoryError) return error.message;
+  const { code } = error as NodeJS.ErrnoException;
+  // V8 gives its own error no code.
+  if (code === "ERR_MEMORY_ALLOCATION_FAILED" || error.message.includes("Array buffer allocation failed"))
     return "out of memory; use fewer or smaller records, fewer replicas, or a shorter --duration";
-  return "code" in error && error.code === "ERR_WORKER_OUT_OF_MEMORY"
+  return code === "ERR_WORKER_OUT_OF_MEMORY"
     ? "out of memory; use a shorter --duration, fewer clients, or a larger heap with NODE_OPTIONS=--max-old-space-size=MIB"
     : outOfMemory(error.cause);
 };

@@ -4,6 +4,8 @@ import { describe, expect, test } from "vitest";
 import { Reader, Writer } from "../../../src/sdk/core/bytes.ts";
 import { decode, encode } from "../../../src/sdk/core/codec.ts";
 import { writeOperation } from "../../../src/sdk/core/operation.ts";
+import { OutOfMemoryError } from "../../../src/sdk/core/thrown.ts";
+import { deliverUntrusted } from "../../../src/cluster/engine/untrusted.ts";
 import * as etcdCalls from "../../../src/cluster/machines/etcd/calls.ts";
 import { backupAnswer, backupCall, operationOf } from "../../../src/cluster/machines/service/backup-calls.ts";
 import { machineIn } from "../../../src/cluster/machines/service/backups.ts";
@@ -71,8 +73,7 @@ class Replica {
   }
 
   get parts() {
-    const { entries } = this.machine.kv.applyOwn({ type: "scan", key: "", limit: 99 });
-    return entries.filter(({ key }) => key.startsWith("\0backup/")).length;
+    return Buffer.from(this.machine.backups.take()).toString("latin1").split("\0backup/").length - 1;
   }
 
   etcdRead(revision = 0) {
@@ -241,6 +242,29 @@ test.each([
   target.send(calls.slice(0, 3));
   expect(target.backupCall(calls[3])).toEqual({ type: "invalid", reason: expect.stringMatching(reason) });
   expect([target.machine.isEmpty, target.parts, target.roll("list")]).toEqual([true, 0, { result: [] }]);
+});
+
+test.each([
+  ["an array", () => new Uint8Array(2 ** 50)],
+  ["a Buffer", () => Buffer.allocUnsafe(2 ** 50)],
+])("a replica that cannot allocate %s during a restore stops, also with a Byzantine protocol", (_, allocate) => {
+  const target = new Replica(replicated({ ...dice, restore: (rolls) => (rolls.length > 0 ? allocate() : rolls) }));
+  const replica = { onMessage: () => target.restore(backupOf(replicated(dice))) };
+  const deliver = () => deliverUntrusted({ messages: { read() {} } }, replica, 1, new Reader(bytesOf("")), {}, () => 0);
+  expect(deliver).toThrow(OutOfMemoryError);
+});
+
+test.each([
+  ["keys of the service", (replica, key, value) => replica.put(key, value)],
+  ["keys of etcd", (replica, key, value) => replica.etcdPut(key, value)],
+  ["keys of a run", (replica, key, value) => replica.apply({ type: "put", key, value: bytesOf(value) })],
+  ["parts", (replica, _, value, index) => replica.send([{ type: "part", file: "f", index, bytes: bytesOf(value) }])],
+])("the size of a backup with %s is known beforehand, and its buffer need not grow", (_, write) => {
+  const replica = new Replica();
+  for (let index = 0; index < 20; index++) write(replica, `key ${index}`, "x".repeat(2000), index);
+  const [estimate, backup] = [replica.machine.snapshotBytes(), replica.machine.backups.take()];
+  expect(estimate / backup.length).toBeCloseTo(1, 1);
+  expect(backup.buffer.byteLength).toBeLessThan(1.2 * backup.length);
 });
 
 test("a mark calls only its own listener, and changes nothing", () => {

@@ -1,5 +1,6 @@
 /** All versions of etcd's keys since the last compaction, by key for reads and by revision for watches. */
 import { list, struct, uint, type Infer } from "../../../sdk/core/codec.ts";
+import { entryBytes } from "../../engine/machine.ts";
 import { KeyIndex } from "../kv/key-index.ts";
 import { isWithin, keyValue, type KeyValue, type Operation, type Span } from "./calls.ts";
 
@@ -48,6 +49,15 @@ export class Revisions {
   /** This includes the deleted keys that have not been compacted. */
   get keyCount(): number {
     return this.#byKey.size;
+  }
+
+  /** Estimates the length of `stored` when it is encoded. A version has two revisions, which are long after a restore. */
+  storedBytes(): number {
+    let bytes = 0;
+    for (const versions of this.#byKey.values())
+      for (const { key, value, lease } of versions)
+        bytes += 2 * entryBytes + Buffer.byteLength(key) + value.length + lease.length;
+    return bytes;
   }
 
   get stored(): Stored {

@@ -6,6 +6,7 @@ import type { Reader, Writer } from "../../../sdk/core/bytes.ts";
 import { checksumOf } from "../../../sdk/core/checksum.ts";
 import { bool, decode, encode, list, struct, text, uint, type Infer } from "../../../sdk/core/codec.ts";
 import { mebibyte } from "../../../sdk/core/option.ts";
+import { entryBytes } from "../../engine/machine.ts";
 import { call, callVersion, emptyStatus, everything, isWithin, noLease, reply } from "./calls.ts";
 import type { KeyValue, Operation, Request, Response, Span, Status } from "./calls.ts";
 import { deletionOf, Execution, Failure } from "./execution.ts";
@@ -120,6 +121,11 @@ export class EtcdState implements Queries {
     this.#store.skipTo(Math.max(time, this.#store.revision + minSkip));
     this.#stamps = Math.max(time, this.#stamps + minSkip);
     for (const [id, each] of this.#leases) this.#leases.set(id, { ...each, stamp: ++this.#stamps });
+  }
+
+  /** Estimates the length of what `write` writes. */
+  snapshotBytes(): number {
+    return this.#store.storedBytes() + 2 * entryBytes * this.#leases.size;
   }
 
   write(writer: Writer): void {

@@ -78,6 +78,11 @@ const minBytes = 2 ** 15;
 /** Rounds a length up to a multiple of 8. */
 const rounded = (length: number): number => (length + 7) & ~7;
 
+export interface Stored {
+  readonly key: string;
+  readonly value: Uint8Array;
+}
+
 export class Cells {
   /**
    * The slots of a hash table with linear probing, at most a quarter full, because each further probe reads another
@@ -99,6 +104,13 @@ export class Cells {
   /** The size of the buffer for keys and values. */
   get bytes(): number {
     return this.#bytes.length;
+  }
+
+  /** The part of that buffer which the keys and their present values take. */
+  get liveBytes(): number {
+    let live = 0;
+    for (let cell = 0; cell < this.#count; cell++) live += this.#sizeOf(cell);
+    return live;
   }
 
   of(key: string): number {
@@ -197,16 +209,23 @@ export class Cells {
 
   /**
    * Writes the version and value of each key that is present or was ever written. With `canonical` their order does not
-   * depend on the order in which the keys first appeared.
+   * depend on the order in which the keys first appeared. The entries of `more` are written like keys that no client has
+   * written, and must be absent here.
    */
-  write(writer: Writer, canonical = false): void {
+  write(writer: Writer, canonical = false, more: readonly Stored[] = []): void {
     const all = new Uint32Array(this.#count);
     let count = 0;
     for (let cell = 0; cell < this.#count; cell++) if (this.has(cell) || this.versionOf(cell) > 0) all[count++] = cell;
     const used = all.subarray(0, count);
     const hashAt = (cell: number): number => this.#words[cell * wordsEach]!;
     if (canonical) used.sort((a, b) => hashAt(a) - hashAt(b) || (this.keyOf(a) < this.keyOf(b) ? -1 : 1));
-    writer.uint(count);
+    writer.uint(count + more.length);
+    for (const { key, value } of more) {
+      writeText(writer, key);
+      writer.uint(0);
+      writer.uint(value.length - absent);
+      writer.raw(value);
+    }
     for (const cell of used) {
       const start = this.#startOf(cell);
       const [key, value] = [this.#words[cell * wordsEach + 2]!, this.#words[cell * wordsEach + 3]!];
@@ -372,8 +391,7 @@ export class Cells {
    * and deleted values if that is half of the contents or more.
    */
   #compact(size: number): void {
-    let live = 0;
-    for (let cell = 0; cell < this.#count; cell++) live += this.#sizeOf(cell);
+    const live = this.liveBytes;
     const old = this.#bytes;
     this.#view = null;
     const dense = 2 * live > this.#used;

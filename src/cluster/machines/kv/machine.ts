@@ -16,6 +16,7 @@ import {
 import type { RequestTable } from "../../../sdk/core/request-table.ts";
 import { decodeCall, encodeReply, type DecodedCall } from "../../../sdk/core/transaction-calls.ts";
 import { plainFormat, transactionsFormat, type AccessListener, type StateMachine } from "../../engine/machine.ts";
+import type { Stored } from "./cells.ts";
 import { Participant } from "./participant.ts";
 import { Store } from "./store.ts";
 
@@ -113,8 +114,13 @@ export class KvMachine implements StateMachine {
     return this.#participant === null ? plainFormat : transactionsFormat;
   }
 
-  snapshot(writer: Writer, canonical?: boolean): void {
-    this.#store.write(writer, canonical);
+  snapshotBytes(): number {
+    return this.#store.snapshotBytes();
+  }
+
+  /** The snapshot also gets the keys of `more`, which a machine that wraps this one keeps outside the store. */
+  snapshot(writer: Writer, canonical?: boolean, more?: readonly Stored[]): void {
+    this.#store.write(writer, canonical, more);
     this.#participant?.write(writer);
   }
 

@@ -14,7 +14,7 @@ import {
 } from "../../../sdk/core/operation.ts";
 import { hashText } from "../../../sdk/core/random.ts";
 import type { RequestTable } from "../../../sdk/core/request-table.ts";
-import { Cells } from "./cells.ts";
+import { Cells, type Stored } from "./cells.ts";
 import { KeyIndex } from "./key-index.ts";
 
 const notSwapped: KeyResult = { ok: false, value: null };
@@ -102,8 +102,13 @@ export class Store {
     return false;
   }
 
-  write(writer: Writer, canonical?: boolean): void {
-    this.#cells.write(writer, canonical);
+  /** Estimates the length of what `write` writes. A version and a length mostly take a byte or two each. */
+  snapshotBytes(): number {
+    return this.#cells.liveBytes + 2 * this.#cells.count;
+  }
+
+  write(writer: Writer, canonical?: boolean, more?: readonly Stored[]): void {
+    this.#cells.write(writer, canonical, more);
   }
 
   /** Replaces the contents by what `write` wrote. Keys keep their numbers. */

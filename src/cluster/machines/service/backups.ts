@@ -3,13 +3,16 @@
  *
  *     format | machine | machine's extension
  *
- * It arrives in parts, which wait in reserved keys of the key-value machine. So they survive a restart and reach a new
- * member like any other key, and no client sees them before one command installs them all.
+ * It arrives in parts, which snapshots have as reserved keys of the key-value machine. So they survive a restart and reach a new
+ * member like any other key, and no client sees them before one command installs them all. In memory they stay in the
+ * buffers of their commands, which the protocol's log holds anyway.
  */
-import { Reader, Writer } from "../../../sdk/core/bytes.ts";
+import { Reader } from "../../../sdk/core/bytes.ts";
 import { decode, encode } from "../../../sdk/core/codec.ts";
 import { readText } from "../../../sdk/core/text.ts";
-import { requireFormat, userFormat, type StateMachine } from "../../engine/machine.ts";
+import { outOfMemory, OutOfMemoryError } from "../../../sdk/core/thrown.ts";
+import { requireFormat, snapshotWriter, userFormat, type StateMachine } from "../../engine/machine.ts";
+import type { Stored } from "../kv/cells.ts";
 import { backupAnswer, backupCall, backupKey, upload } from "./backup-calls.ts";
 import type { BackupAnswer, BackupCall, Upload } from "./backup-calls.ts";
 
@@ -17,6 +20,7 @@ type RestoreCall = BackupCall & { readonly type: "restore" };
 
 export interface BackupHost extends StateMachine {
   readonly extension: NonNullable<StateMachine["extension"]>;
+  snapshotBytes(): number;
   /** This is true until a client has written anything. */
   readonly isEmpty: boolean;
   /** These two access a reserved key. Null stands for an absent key. */
@@ -40,6 +44,7 @@ export class Backups {
   readonly #host: BackupHost;
   /** The value of the reserved key. */
   #upload: Upload | null = null;
+  #parts: Stored[] = [];
 
   constructor(host: BackupHost) {
     this.#host = host;
@@ -50,9 +55,14 @@ export class Backups {
     return this.#upload !== null && this.#upload.parts > 0;
   }
 
+  /** The host must write these keys into its snapshots. */
+  get parts(): readonly Stored[] {
+    return this.#parts;
+  }
+
   /** Replicas that have applied the same requests return the same bytes. */
   take(): Uint8Array {
-    const writer = new Writer();
+    const writer = snapshotWriter(this.#host.snapshotBytes());
     writer.byte(this.#host.snapshotFormat!);
     this.#host.snapshot(writer, true);
     this.#host.extension.snapshot(writer);
@@ -68,12 +78,17 @@ export class Backups {
   installed(): void {
     const value = this.#host.reserved(backupKey);
     this.#upload = value && decode(upload, value);
+    this.#parts = Array.from({ length: this.#upload?.parts ?? 0 }, (_, index) => ({
+      key: partKey(index),
+      value: this.#host.reserved(partKey(index))!,
+    }));
+    for (const { key } of this.#parts) this.#host.setReserved(key, null);
   }
 
   /** Call this after a client's write, because an interrupted restore can then never be completed. */
   discardParts(): void {
     if (!this.isRestoring) return;
-    for (let index = 0; index < this.#upload!.parts; index++) this.#host.setReserved(partKey(index), null);
+    this.#parts = [];
     this.#setUpload(null);
   }
 
@@ -93,21 +108,27 @@ export class Backups {
     // A part that is there already comes from a restore that is repeated.
     if (call.index < parts) return { type: "done" };
     if (!isSameFile) this.discardParts();
-    this.#host.setReserved(partKey(parts), call.bytes);
+    this.#parts.push({ key: partKey(parts), value: call.bytes });
     this.#setUpload({ file: call.file, parts: parts + 1 });
     return { type: "done" };
   }
 
-  /** A failure must not escape, because it would end every replica, and again whenever one replays its journal. */
+  /**
+   * A fault of the backup must not escape, because it would end every replica, and again whenever one replays its journal. A
+   * failed allocation must escape, because the other replicas may have succeeded, and this one would diverge from them.
+   */
   #restore(call: RestoreCall): BackupAnswer {
-    const backup = Buffer.concat(
-      Array.from({ length: call.parts }, (_, index) => this.#host.reserved(partKey(index))!),
-    );
+    const parts = this.#parts.map(({ value }) => value);
     this.discardParts();
     const before = this.take();
     try {
+      const backup = Buffer.concat(parts);
       this.#host.renew(call, () => this.#install(new Uint8Array(backup.buffer, backup.byteOffset, backup.length)));
     } catch (error) {
+      if (outOfMemory(error) !== null)
+        throw new OutOfMemoryError("out of memory during a restore; start this replica again with more memory", {
+          cause: error,
+        });
       this.#install(before);
       return { type: "invalid", reason: error instanceof Error ? error.message : String(error) };
     }

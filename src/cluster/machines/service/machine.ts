@@ -33,7 +33,7 @@ export const etcdOf = (machine: StateMachine): Pick<EtcdState, "status" | "answe
   return machine.etcd ?? new EtcdState();
 };
 
-export const backupHostOf = (machine: StateMachine): Pick<ServiceMachine, "backups" | "isEmpty"> => {
+export const backupHostOf = (machine: StateMachine): Pick<ServiceMachine, "backups" | "isEmpty" | "snapshotBytes"> => {
   invariant(machine instanceof ServiceMachine, "gateways query only replicas that have the service machine");
   return machine;
 };
@@ -105,8 +105,13 @@ export class ServiceMachine implements BackupHost {
     return this.etcd === null ? this.kv.snapshotFormat : etcdFormat;
   }
 
+  snapshotBytes(): number {
+    const parts = this.backups.parts.reduce((sum, { value }) => sum + value.length, 0);
+    return parts + this.kv.snapshotBytes() + (this.etcd?.snapshotBytes() ?? 0) + this.extension.snapshotBytes();
+  }
+
   snapshot(writer: Writer, canonical?: boolean): void {
-    this.kv.snapshot(writer, canonical);
+    this.kv.snapshot(writer, canonical, this.backups.parts);
     this.etcd?.write(writer);
   }
 

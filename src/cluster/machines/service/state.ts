@@ -5,6 +5,7 @@ import type { KeyResult } from "../../../sdk/core/operation.ts";
 import { mebibyte } from "../../../sdk/core/option.ts";
 import { hashText } from "../../../sdk/core/random.ts";
 import { encodeReply, type Ticket } from "../../../sdk/core/transaction-calls.ts";
+import { entryBytes } from "../../engine/machine.ts";
 import { KeyIndex } from "../kv/key-index.ts";
 import { answer, call, change, entry, isSameDigest, reply, serviceLimits } from "./calls.ts";
 import type { Answer, Call, Change, Cursor, Entry } from "./calls.ts";
@@ -127,6 +128,17 @@ export class ServiceState {
     const hash = hashText(Buffer.from(encode(snapshot, { entries, forgotten: 0, changes, cached })).toString("hex"));
     const counts = `${entries.length} keys of ${this.#bytes} bytes, ${changes.length} changes, ${cached.length} cached answers`;
     return `store ${this.store}, revision ${this.revision}, ${counts}, ${(hash >>> 0).toString(16)}`;
+  }
+
+  /** Estimates the length of what `snapshot` writes. */
+  snapshotBytes(): number {
+    let bytes = 0;
+    const count = (key: string, length = 0): void => void (bytes += entryBytes + Buffer.byteLength(key) + length);
+    for (const { key, value } of this.#entries.values()) count(key, value?.length);
+    for (const each of this.#feed.after(this.#feed.forgotten))
+      count(each.key, each.type === "delete" ? 0 : each.value.length);
+    for (const each of this.#cache.all) count(each.key, each.digest.length + each.answer.length);
+    return bytes;
   }
 
   snapshot(writer: Writer): void {

@@ -45,6 +45,11 @@ export class Instance {
     return outcome;
   }
 
+  /** Only the machine knows the size of its state, so this goes by the last snapshot and the calls since. */
+  snapshotBytes(): number {
+    return (this.#base?.length ?? 0) + this.#logBytes;
+  }
+
   /** Throws if the machine does, or returns what cannot be stored. */
   snapshot(): Uint8Array {
     let snapshot: Uint8Array;

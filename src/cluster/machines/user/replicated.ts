@@ -56,6 +56,10 @@ class Replicated extends ServiceMachine {
     return userFormat;
   }
 
+  override snapshotBytes(): number {
+    return this.#instance.snapshotBytes() + super.snapshotBytes();
+  }
+
   override snapshot(writer: Writer, canonical?: boolean): void {
     const own = this.#instance.snapshot();
     writeText(writer, this.#machine.name);
@@ -69,7 +73,7 @@ class Replicated extends ServiceMachine {
     const name = readText(reader);
     if (name !== this.#machine.name)
       throw new DecodeError(`the snapshot is of the machine ${name}, not of ${this.#machine.name}`);
-    this.#instance = new Instance(this.#machine, Uint8Array.from(reader.raw(reader.uint())));
+    this.#instance = new Instance(this.#machine, new Uint8Array(reader.raw(reader.uint())));
     super.install(reader, reader.byte());
   }
 

@@ -3,12 +3,15 @@ import { decode } from "../../../sdk/core/codec.ts";
 import { hasReplica, membersOf, type ReplicaId } from "../../../sdk/core/ids.ts";
 import { backupAnswer, operationOf } from "../../../cluster/machines/service/backup-calls.ts";
 import type { BackupAnswer, BackupCall } from "../../../cluster/machines/service/backup-calls.ts";
+import type { Shortage } from "../../../hosts/runtime/node/memory.ts";
 import type { Links } from "../gateway/links.ts";
 import type { Store } from "../gateway/store.ts";
 
 export interface Connection {
   readonly links: Links;
   readonly store: Pick<Store, "sessions" | "questions" | "witnesses">;
+  /** Returns null if this process has the memory for a backup of this size. A simulated one always has it. */
+  readonly memoryShortage?: (bytes: number) => Shortage | null;
 }
 
 /** Takes the share of the bytes that have been transferred, in 0 … 1. */

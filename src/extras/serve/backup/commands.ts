@@ -5,6 +5,7 @@ import { hasReplica, type ReplicaId } from "../../../sdk/core/ids.ts";
 import type { Protocol } from "../../../sdk/core/protocol.ts";
 import { machineIn } from "../../../cluster/machines/service/backups.ts";
 import { loadProtocol } from "../../../hosts/plugins/modules.ts";
+import { memoryShortage } from "../../../hosts/runtime/node/memory.ts";
 import type { ClusterConfig } from "../../../hosts/runtime/processes/config.ts";
 import { Links } from "../gateway/links.ts";
 import { Store } from "../gateway/store.ts";
@@ -72,7 +73,7 @@ const connected = async <T>(
     const needed = only === null ? links.replicas : [only];
     if (!(await links.untilResponsive(needed, reachTimeout)))
       throw new UsageError(`no replica is reached: ${links.unreached(needed)}`);
-    return await work({ links, store });
+    return await work({ links, store, memoryShortage });
   } finally {
     links.close();
   }

@@ -3,7 +3,7 @@ import { millisecond, type ReplicaId } from "../../../sdk/core/ids.ts";
 import type { Answer } from "../../../cluster/machines/etcd/state.ts";
 import type { Found } from "../../../cluster/machines/service/state.ts";
 import { queryTimeout, type EtcdQuestion, type Question } from "../../../hosts/runtime/node/gateway-handler.ts";
-import type { BackupPart, BackupQuestion } from "../../../hosts/runtime/node/taken-backups.ts";
+import type { BackupReply, BackupQuestion } from "../../../hosts/runtime/node/taken-backups.ts";
 import { Agreeing } from "./agreeing.ts";
 import type { Links } from "./links.ts";
 
@@ -19,7 +19,7 @@ export class Questions {
   readonly #links: Links;
   readonly #open = new Map<
     number,
-    { readonly replica: ReplicaId; readonly settle: (found: Found | Answer | BackupPart | null) => void }
+    { readonly replica: ReplicaId; readonly settle: (found: Found | Answer | BackupReply | null) => void }
   >();
   #asked = 0;
 
@@ -61,11 +61,11 @@ export class Questions {
   }
 
   /** Asks only this replica, also in a Byzantine group, and waits for `limit` ms. */
-  askForBackup(replica: ReplicaId, question: BackupQuestion, limit: number): Promise<BackupPart | null> {
+  askForBackup(replica: ReplicaId, question: BackupQuestion, limit: number): Promise<BackupReply | null> {
     return this.#askOne(replica, question, undefined, limit);
   }
 
-  #askOne<T extends Found | Answer | BackupPart = Found | Answer>(
+  #askOne<T extends Found | Answer | BackupReply = Found | Answer>(
     replica: ReplicaId,
     question: Question | EtcdQuestion | BackupQuestion,
     late?: Late,
@@ -74,7 +74,7 @@ export class Questions {
     const id = this.#asked++;
     return new Promise((resolve) => {
       let isLate = false;
-      const settle = (found: Found | Answer | BackupPart | null): void => {
+      const settle = (found: Found | Answer | BackupReply | null): void => {
         cancel();
         this.#open.delete(id);
         if (isLate && found !== null) late?.(found as Answer);

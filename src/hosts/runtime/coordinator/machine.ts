@@ -16,7 +16,7 @@ export const linux: Kernel = (file) => {
 };
 
 /** Returns this process's control group and its ancestors, each of which may limit the resource. */
-const controlGroupsOf = (kernel: Kernel, resource: "cpu" | "memory" = "cpu"): string[] => {
+export const controlGroupsOf = (kernel: Kernel, resource: "cpu" | "memory" = "cpu"): string[] => {
   const groups = kernel("/proc/self/cgroup");
   const ofFirstVersion = new RegExp(String.raw`^\d+:(?:\w+,)*${resource}(?:,\w+)*:(.*)$`, "m");
   const [, own = "/"] = ofFirstVersion.exec(groups) ?? /^0::(.*)$/m.exec(groups) ?? [];

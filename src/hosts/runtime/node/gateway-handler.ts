@@ -13,7 +13,8 @@ import type { Reply } from "../../../sdk/core/replies.ts";
 import type { ControlMessage } from "./control.ts";
 import { encodeMessage } from "./gateway-codec.ts";
 import type { ReplicaState } from "./request-stats.ts";
-import { TakenBackups, type BackupPart, type BackupQuestion } from "./taken-backups.ts";
+import type { Shortage } from "./memory.ts";
+import { TakenBackups, type BackupReply, type BackupQuestion } from "./taken-backups.ts";
 
 /** A replica that has not reached a query's revision says so after this time. */
 export const queryTimeout: Micros = second;
@@ -50,7 +51,7 @@ export type GatewayMessage = Exclude<FromGateway, { type: "conditions" }>;
 export type ToGateway =
   | ({ readonly type: "reply"; readonly group: GroupId } & Reply)
   /** `found` is null if the replica has not reached the revision. */
-  | { readonly type: "found"; readonly id: number; readonly found: Found | Answer | BackupPart | null }
+  | { readonly type: "found"; readonly id: number; readonly found: Found | Answer | BackupReply | null }
   | { readonly type: "state"; readonly state: ReplicaState };
 
 type Waiting = (Question | EtcdQuestion) & { readonly gateway: number; readonly id: number; readonly since: Micros };
@@ -70,6 +71,8 @@ interface GatewayHost {
   move(order: MoveOrder): void;
   state(): ReplicaState;
   handled(latency: Micros): void;
+  /** Returns null if there is memory for a backup of this size. A simulated host always has it. */
+  readonly memoryShortage?: (bytes: number) => Shortage | null;
 }
 
 export class GatewayHandler {
@@ -78,12 +81,13 @@ export class GatewayHandler {
   /** The node number of each client's gateway. */
   readonly #gatewayOf = new Map<number, number>();
   readonly #present = new Set<number>();
-  readonly #backups = new TakenBackups();
+  readonly #backups: TakenBackups;
   #waiting: Waiting[] = [];
 
   constructor(runtime: GatewayLinks, host: GatewayHost) {
     this.#runtime = runtime;
     this.#host = host;
+    this.#backups = new TakenBackups(host.memoryShortage);
   }
 
   take(gateway: number, message: GatewayMessage): void {

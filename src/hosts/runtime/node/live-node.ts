@@ -26,6 +26,7 @@ import { GatewayHandler, type GatewayMessage } from "./gateway-handler.ts";
 import { LiveAgent } from "./live-agent.ts";
 import { LiveReplica, type ReplicaOwner } from "./live-replica.ts";
 import type { ConfChangeRequest } from "./members.ts";
+import { memoryShortage } from "./memory.ts";
 import { phase, type Phase } from "./phase.ts";
 import { ReplicaMeter } from "./replica-meter.ts";
 import { RequestStats, type GroupReplicaState, type ReplicaState } from "./request-stats.ts";
@@ -212,6 +213,7 @@ export class LiveNode implements NodeRole, ReplicaOwner {
       engineOf: (group) => this.#addressed(group).engine,
       move: (order) => this.move(order),
       state: () => this.#state(),
+      memoryShortage,
       handled: (latency) => this.stats?.handled(latency, 1),
     });
     if (message === null) this.#gateways.left(gateway);
@@ -248,6 +250,9 @@ export class LiveNode implements NodeRole, ReplicaOwner {
 
   /** Compacts the journal at the start, if the protocol provides the records for that. */
   #compact(journal: NodeJournal): void {
+    // The records would take twice the memory of the stores, so they are not made only to be dropped.
+    const bytes = this.#replicas.reduce((sum, { engine }) => sum + (engine.machine.snapshotBytes?.() ?? 0), 0);
+    if (!journal.isWorthCompacting(bytes)) return;
     const records = new Map<GroupId, Iterable<Uint8Array>>();
     for (const replica of this.#replicas) {
       const compacted = replica.compacted();

@@ -1,7 +1,9 @@
 /** The backups that a replica has taken for `paxbench snapshot save`. It keeps one for each connection, which fetches it in parts. */
 import { createHash } from "node:crypto";
+import { outOfMemory } from "../../../sdk/core/thrown.ts";
 import type { Engine } from "../../../cluster/engine/engine.ts";
 import { backupHostOf } from "../../../cluster/machines/service/machine.ts";
+import type { Shortage } from "./memory.ts";
 
 /** The first question with a new `mark` asks for a backup. Those that follow fetch it. */
 export interface BackupQuestion {
@@ -24,22 +26,33 @@ export interface BackupPart {
   readonly bytes: Uint8Array;
 }
 
+/** A replica refuses a backup for which it lacks the memory. */
+export type BackupReply = BackupPart | Shortage;
+
+export const isRefusal = (reply: BackupReply): reply is Shortage => "needed" in Object(reply);
+
 export const digestOf = (bytes: Uint8Array): string => createHash("sha256").update(bytes).digest("hex");
 
 interface Wanted {
   readonly mark: number;
   readonly cancel: () => void;
-  taken: BackupPart | null;
+  taken: BackupReply | null;
 }
 
 export class TakenBackups {
   readonly #ofGateways = new Map<number, Wanted>();
+  readonly #shortage: (bytes: number) => Shortage | null;
+
+  constructor(shortage: (bytes: number) => Shortage | null = () => null) {
+    this.#shortage = shortage;
+  }
 
   /** Returns null until the backup has been taken. */
-  answer(gateway: number, engine: Engine, question: BackupQuestion): BackupPart | null {
+  answer(gateway: number, engine: Engine, question: BackupQuestion): BackupReply | null {
     if (this.#ofGateways.get(gateway)?.mark !== question.mark) this.#want(gateway, engine, question);
     const { taken } = this.#ofGateways.get(gateway)!;
-    return taken && { ...taken, bytes: taken.bytes.subarray(question.start, question.end) };
+    if (taken === null || isRefusal(taken)) return taken;
+    return { ...taken, bytes: taken.bytes.subarray(question.start, question.end) };
   }
 
   drop(gateway: number): void {
@@ -51,9 +64,20 @@ export class TakenBackups {
     this.drop(gateway);
     const host = backupHostOf(engine.machine);
     const wanted: Wanted = { mark, cancel: () => host.backups.onMarks.delete(mark), taken: null };
-    const take = (): void => {
+    const take = (): void => void (wanted.taken = this.#take(engine));
+    this.#ofGateways.set(gateway, wanted);
+    if (atOnce) take();
+    else host.backups.onMarks.set(mark, take);
+  }
+
+  #take(engine: Engine): BackupReply {
+    const host = backupHostOf(engine.machine);
+    const needed = host.snapshotBytes();
+    const shortage = this.#shortage(needed);
+    if (shortage !== null) return shortage;
+    try {
       const bytes = host.backups.take();
-      wanted.taken = {
+      return {
         size: bytes.length,
         digest: digestOf(bytes),
         commands: engine.executedCommands,
@@ -61,9 +85,10 @@ export class TakenBackups {
         isRestoring: host.backups.isRestoring,
         bytes,
       };
-    };
-    this.#ofGateways.set(gateway, wanted);
-    if (atOnce) take();
-    else host.backups.onMarks.set(mark, take);
+    } catch (error) {
+      // Taking a backup changes no state, so the replica can go on.
+      if (outOfMemory(error) === null) throw error;
+      return { needed, available: null };
+    }
   }
 }
