@@ -185,7 +185,7 @@ class Lane implements ClientHost {
 
   disconnected(node: NodeId): void {
     const group = this.#call?.group;
-    if (group !== undefined) this.#clients[group]!.disconnected(this.#nodesOf(group).indexOf(node));
+    if (group !== undefined) this.#clients[group]!.disconnected(this.#nodesOf(group).indexOf(node), this.#host.now);
   }
 
   // --- ClientHost ---

@@ -39,6 +39,7 @@ interface Drawn extends Rows {
 
 /** These clients have accepted a reply of the table. */
 interface Answered extends Rows {
+  readonly from: ReplicaId;
   readonly table: ReplyTable;
   readonly recorder: Recorder;
   readonly next: Drawn;
@@ -67,7 +68,7 @@ export class ClientBatch {
   }
 
   /** Passes the rows to their clients, and sends the requests that follow. Returns how many were accepted. */
-  reply(table: ReplyTable, now: Micros): number {
+  reply(from: ReplicaId, table: ReplyTable, now: Micros): number {
     const host = this.#host;
     const next = noneDrawn(host, now, table.count);
     // A client's row among those that draw is never after its row here, so they can share lists.
@@ -77,6 +78,7 @@ export class ClientBatch {
       count: 0,
       clients: next.clients,
       requests: next.requests,
+      from,
       table,
       recorder: this.#recorder,
       next,
@@ -134,8 +136,8 @@ const updateSessions = ({ count, clients, requests, table }: Answered): void => 
   for (let i = 0; i < count; i++) clients[i]!.onReply(requests[i]!, done, table.headerOf(tableRows[i]!));
 };
 
-const updateRoutes = ({ now, count, clients, requests }: Answered): void => {
-  for (let i = 0; i < count; i++) clients[i]!.updateRoute(requests[i]!, now);
+const updateRoutes = ({ from, now, count, clients, requests }: Answered): void => {
+  for (let i = 0; i < count; i++) clients[i]!.updateRoute(requests[i]!, from, now);
 };
 
 const noteResults = ({ host, count, clients, requests, table }: Answered): void => {
@@ -155,6 +157,7 @@ const recordLatencies = ({ host, now, count, clients, recorder }: Answered): voi
       if (client.due !== due || host.siteOf(client.index) !== site) break;
       if (client.shared) shared++;
       if (client.isRead) reads++;
+      if (client.neededRepeat) recorder.completedAfterRepeat(site, now - due, now);
       if (client.kind !== undefined) recorder.completedKind(site, now - due, now, client.kind);
     }
     recorder.completedAll(site, now - due, now, end - first, shared, reads);

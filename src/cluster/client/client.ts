@@ -1,12 +1,12 @@
 /**
  * A client has at most one request open. In a closed loop it sends the next one when the reply arrives, and in an open
- * loop when `open-loop.ts` says so. After a timeout it sends the same request to the next replica, and its session in the
- * engine makes the request take effect once. Like a replica, a client has no I/O and no clock of its own.
+ * loop when `open-loop.ts` says so. After a timeout, which `retries.ts` decides, it sends the same request to the next replica.
+ * Its session in the engine makes the request take effect once. Like a replica, a client has no I/O and no clock of its own.
  */
 import { InvariantError } from "../../sdk/core/assert.ts";
 import { faultInDraw } from "../../sdk/core/bad-operation.ts";
 import { UsageError } from "../../sdk/core/errors.ts";
-import type { Micros, ReplicaId } from "../../sdk/core/ids.ts";
+import { hasReplica, noReplicas, withReplica, type Micros, type ReplicaId } from "../../sdk/core/ids.ts";
 import { isOperation, type Operation, type OperationResult } from "../../sdk/core/operation.ts";
 import type { RangeId } from "../../sdk/core/ranges.ts";
 import type { ResponseHeader } from "../../sdk/core/read-kind.ts";
@@ -27,8 +27,8 @@ export interface ClientHost {
   /** A client has one timer, so setting it again moves it. */
   setTimer(delay: Micros, index: number): void;
   clearTimer(index: number): void;
-  /** Returns how much longer than its timeout a client waits for a reply after this many attempts. */
-  backoff?(request: Request, attempts: number): Micros;
+  /** An attempt has timed out, or was rejected. */
+  counted?(event: "timeouts" | "rejections"): void;
   /** Returns how long a closed loop must wait before it asks again to begin a request, or 0 if it may. */
   delay?(): Micros;
   /** The client is about to send this operation for the first time. */
@@ -92,10 +92,16 @@ export class Client extends Session {
   kind: DrawKind | undefined;
   due: Micros = 0;
   sent: Micros = 0;
-  /** The replica that got the latest attempt. */
+  /** This is true if the latest request has timed out, and was then answered because of a repeat. */
+  neededRepeat = false;
+  /** The replica that got the latest attempt, when it got that, and whether it has rejected it. */
   #asked: ReplicaId = -1;
-  /** That replica has rejected the attempt. It is alive, so the client does not avoid it afterwards. */
-  protected wasRejected = false;
+  #askedAt: Micros = 0;
+  #wasRejected = false;
+  /** This is true if a timeout or a rejection has moved the open request to another replica. */
+  #hasMoved = false;
+  /** The replicas that got the open request after its first timeout. */
+  #repeatedTo = noReplicas;
   #isClosedLoop = false;
   #stopped = false;
   protected hasGivenUp = false;
@@ -172,7 +178,10 @@ export class Client extends Session {
     this.#failIfRejected();
   }
 
-  /** A null `result` is a rejection. A reply to any attempt at the open request counts, and all others are ignored. */
+  /**
+   * A null `result` is a rejection. A reply to any attempt at the open request counts, and all others are ignored. By default it
+   * is `from` the replica that got the latest attempt.
+   */
   reply(
     sequence: number,
     result: OperationResult | null,
@@ -180,33 +189,36 @@ export class Client extends Session {
     header?: ResponseHeader,
     _group?: GroupId,
     _range?: RangeId,
+    from = this.#asked,
   ): void {
     if (result === null) return this.awaits(sequence) ? this.onRejection() : undefined;
     const request = this.accept(sequence);
     if (request === null) return;
     this.session.onReply(request, result, header);
-    this.updateRoute(request, now);
+    this.updateRoute(request, from, now);
     this.finish(request, result, now);
   }
 
   /** Drops the open request, whose outcome will never be known. */
   abandon(now: Micros): void {
+    // No reply will name a better replica than the one that would have got the repeat.
+    if (this.open !== null && this.#hasMoved) this.route.answeredBy(this.#asked, this.open, this.#askedAt, now);
     this.open = null;
-    this.wasRejected = false;
+    this.#wasRejected = false;
     this.host.clearTimer(this.index);
     this.continueLoop(now);
   }
 
   /** The connection to this replica of `this.group` has broken, so a request that is open there moves on at once. */
-  disconnected(replica: ReplicaId): void {
+  disconnected(replica: ReplicaId, now: Micros): void {
     if (this.open === null || this.hasGivenUp || this.#asked !== replica) return;
     // Another session with the same route may have learned that the replica is no longer a member.
-    this.#send(this.open, Math.max(0, this.#askedIndex));
+    this.#send(this.open, Math.max(0, this.#askedIndex), now);
   }
 
   /** Resends a request that is open at a removed replica, because that replica may never learn its outcome. */
-  membersChanged(): void {
-    if (this.open !== null && !this.hasGivenUp && this.#askedIndex < 0) this.#send(this.open, 0);
+  membersChanged(now: Micros): void {
+    if (this.open !== null && !this.hasGivenUp && this.#askedIndex < 0) this.#send(this.open, 0, now);
   }
 
   /** Resends the open request if the route's new hint names another replica for it. */
@@ -214,18 +226,26 @@ export class Client extends Session {
     const open = this.open;
     if (open === null || this.hasGivenUp) return;
     const hinted = this.route.hint === null ? 0 : this.route.hintedIndex(open, now); // A new leader comes first.
-    if (hinted >= 0 && hinted !== this.#askedIndex) this.#send(open, hinted);
+    if (hinted >= 0 && hinted !== this.#askedIndex) this.#send(open, hinted, now);
   }
 
-  /** Sends the open request to the next replica. If none is open, the think time is over. */
+  /** Sends the open request to the next replica if it was rejected or has timed out. If none is open, the think time is over. */
   timer(now: Micros): void {
+    const { open, route } = this;
     if (this.hasGivenUp) return;
-    if (this.open === null) return this.#next(now, now);
-    const route = this.route;
-    const next = (this.#askedIndex + 1) % route.replicas.length;
-    if (!this.wasRejected) route.failOver(this.#askedIndex, this.open, now, this.timeout);
-    this.wasRejected = false;
-    this.#send(this.open, next);
+    if (open === null) return this.#next(now, now);
+    const asked = this.#askedIndex;
+    const hasTimedOut = !this.#wasRejected;
+    if (hasTimedOut) {
+      const remaining = route.retries.remaining(now - this.#askedAt);
+      // Replies to other clients may shorten the timeout meanwhile, so the client looks again.
+      if (remaining > 0) return this.host.setTimer(Math.min(remaining, this.timeout), this.index);
+      this.onTimeout(now);
+      route.timedOut(asked, open, now, this.timeout);
+    }
+    this.#wasRejected = false;
+    this.#hasMoved = true;
+    this.#send(open, route.nextAfter(asked, this.#askedAt, now), now, hasTimedOut);
   }
 
   // --- The steps of a request. `ClientBatch` takes the public ones for many clients at a time. ---
@@ -245,6 +265,8 @@ export class Client extends Session {
 
   openRequest(operation: Operation): Request {
     this.outstanding = 0;
+    this.#hasMoved = false;
+    this.#repeatedTo = noReplicas;
     return (this.open = this.session.request(operation));
   }
 
@@ -252,6 +274,7 @@ export class Client extends Session {
   askUsual(now: Micros): ReplicaId {
     const replica = (this.#asked = this.route.usualReplica(this.open!, now));
     if (replica >= 0) this.outstanding = 1;
+    this.#askedAt = now;
     return replica;
   }
 
@@ -268,7 +291,7 @@ export class Client extends Session {
     if (route.preferred !== 0) route.failBack(now, this.timeout);
     const hinted = route.hint === null ? -1 : route.hintedIndex(open, now);
     const first = hinted < 0 ? route.firstIndex(this.session.isRead) : hinted;
-    this.#send(open, first);
+    this.#send(open, first, now);
     if (hinted < 0 && first > 0 && route.probesWith(open)) this.#probe(open, Math.min(first, this.#askedIndex), now);
   }
 
@@ -284,13 +307,18 @@ export class Client extends Session {
   accept(sequence: number): Request | null {
     if (!this.awaits(sequence)) return null;
     const { open } = this;
-    this.wasRejected = false;
+    this.#wasRejected = false;
     this.open = null;
     return open;
   }
 
-  updateRoute(request: Request, now: Micros): void {
-    if (this.route.hint !== null) this.route.served(request, now, this.timeout);
+  updateRoute(request: Request, from: ReplicaId, now: Micros): void {
+    const { route } = this;
+    route.retries.replied(now - this.#askedAt, now);
+    if (this.#hasMoved) route.answeredBy(from, request, this.#askedAt, now);
+    if (this.#repeatedTo !== noReplicas)
+      this.neededRepeat ||= hasReplica(this.#repeatedTo, from) || !route.isAnsweredWhereAsked(request);
+    if (route.hint !== null) route.served(request, now, this.timeout);
   }
 
   protected finish(request: Request, result: OperationResult, now: Micros): void {
@@ -310,10 +338,15 @@ export class Client extends Session {
     else this.host.setTimer(this.#think(now), this.index);
   }
 
+  protected onTimeout(_now: Micros): void {
+    this.host.counted?.("timeouts");
+  }
+
   protected onRejection(): void {
+    this.host.counted?.("rejections");
     this.outstanding--;
     if (this.hasGivenUp) return this.#failIfRejected();
-    this.wasRejected = true;
+    this.#wasRejected = true;
     this.host.setTimer(rejectionBackoff, this.index);
   }
 
@@ -337,6 +370,7 @@ export class Client extends Session {
     this.shared = shared;
     this.due = due;
     this.sent = now;
+    this.neededRepeat = false;
   }
 
   /** Probes the replicas before this index of the route. A copy may take effect, so it counts as an attempt. */
@@ -347,7 +381,7 @@ export class Client extends Session {
       const replica = route.replicas[at]!;
       if (!probes.isDue(replica, now) || !host.reachable(replica, this.index, this.group)) continue;
       this.outstanding++;
-      const probe = probes.begin(replica, request, now, host.backoff?.(request, 1) ?? 0);
+      const probe = probes.begin(replica, request, now);
       this.transmit(replica, at === 0 ? probe : probes.markFailedOver(probe));
     }
   }
@@ -359,8 +393,8 @@ export class Client extends Session {
   }
 
   /** Sends the request to the replica at this index of the route, or to the next one that is reachable. */
-  #send(request: Request, first: number): void {
-    const { replicas, probes } = this.route;
+  #send(request: Request, first: number, now: Micros, hasTimedOut = false): void {
+    const { replicas, probes, retries } = this.route;
     const host = this.host;
     const index = this.index;
     const { group } = this;
@@ -368,8 +402,10 @@ export class Client extends Session {
     for (let tried = 1; tried < replicas.length && !host.reachable(replicas[at]!, index, group); tried++)
       at = (at + 1) % replicas.length;
     this.#asked = replicas[at]!;
+    this.#askedAt = now;
+    if (hasTimedOut || this.#repeatedTo !== noReplicas) this.#repeatedTo = withReplica(this.#repeatedTo, this.#asked);
     if (this.outstanding++ > 0 && !this.session.isRead) host.repeated?.(index, group);
-    host.setTimer(this.timeout + (host.backoff?.(request, this.outstanding) ?? 0), index);
+    host.setTimer(this.timeout + retries.margin(request, this.outstanding), index);
     this.transmit(replicas[at]!, first === 0 || probes === null ? request : probes.markFailedOver(request));
   }
 }

@@ -44,7 +44,7 @@ export interface LoadSettings {
   /** Such a warm-up then goes on for this long, which `warmup` includes. */
   readonly afterSteady?: Micros;
   readonly duration: Micros;
-  /** A client without a reply turns to the next replica after this time. */
+  /** A client without a reply turns to the next replica after at least this time; see retries.ts. */
   readonly requestTimeout: Micros;
   /** The mean pause of a closed-loop client before its next request. */
   readonly think: Micros;

@@ -63,7 +63,7 @@ export class Operator implements ClientHost {
   /** A replica reports the members after the group's `changes`-th change. */
   membersChanged(members: ReplicaSet, changes: number): void {
     this.#route.membersChanged(members, changes);
-    this.#client.membersChanged();
+    this.#client.membersChanged(this.#host.now);
   }
 
   /** A null `result` is a rejection. */
@@ -73,7 +73,7 @@ export class Operator implements ClientHost {
 
   /** The connection to this replica has broken. */
   lost(replica: ReplicaId): void {
-    this.#client.disconnected(replica);
+    this.#client.disconnected(replica, this.#host.now);
   }
 
   timer(): void {

@@ -5,6 +5,7 @@
 import { millisecond, type Micros, type ReplicaId } from "../../sdk/core/ids.ts";
 import type { Request } from "../../sdk/core/request.ts";
 import type { TargetGroup } from "./load-host.ts";
+import type { Retries } from "./retries.ts";
 
 const probeInterval: Micros = 500 * millisecond;
 
@@ -23,6 +24,7 @@ interface Probe {
 export class Probes {
   readonly #group: Group;
   readonly #timeout: Micros;
+  readonly #retries: Retries;
   #open: Probe[] = [];
   /** For each replica, this says when it may be probed again. */
   readonly #nextAt: Micros[] = [];
@@ -30,7 +32,8 @@ export class Probes {
   readonly #servedAt: Micros[] = [];
   readonly #loggedAt: Micros[] = [];
 
-  constructor(group: Group, timeout: Micros) {
+  constructor(group: Group, timeout: Micros, retries: Retries) {
+    this.#retries = retries;
     this.#group = group;
     this.#timeout = timeout;
   }
@@ -56,11 +59,13 @@ export class Probes {
     return now >= (this.#nextAt[replica] ?? 0);
   }
 
-  /** Returns what to send. Registers have no sessions, so they get a read instead of a copy. See backoff.ts for `backoff`. */
-  begin(replica: ReplicaId, original: Request, now: Micros, backoff: Micros): Request {
+  /** Returns what to send. Registers have no sessions, so they get a read instead of a copy. */
+  begin(replica: ReplicaId, original: Request, now: Micros): Request {
     const request = this.#group.registers && original.read === undefined ? readFor(original) : original;
-    this.#nextAt[replica] = now + probeInterval + backoff;
-    this.#open.push({ replica, request, sentAt: now, deadline: now + this.#timeout + backoff });
+    const margin = this.#retries.margin(original, 1);
+    const timeout = this.#timeout + margin + this.#retries.remaining(this.#timeout);
+    this.#nextAt[replica] = now + probeInterval + margin;
+    this.#open.push({ replica, request, sentAt: now, deadline: now + timeout });
     return request;
   }
 

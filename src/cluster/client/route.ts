@@ -11,6 +11,7 @@ import type { RoutingHint } from "../../sdk/core/protocol.ts";
 import type { Hint } from "../../sdk/core/replies.ts";
 import type { Request } from "../../sdk/core/request.ts";
 import type { Probes } from "./probes.ts";
+import { atEachTimer, type Retries } from "./retries.ts";
 
 /** Says which replica a client tries first: the nearest one, or the leader. With `own`, it tries no other than the nearest. */
 export type Ask = "nearest" | "leader" | "own";
@@ -45,14 +46,17 @@ export class Route {
   #changes = 0;
   /** The index in `replicas` at which new requests begin. */
   preferred = 0;
+  /** When a reply or a probe last changed `preferred`. */
+  #changedAt: Micros = -1;
   sticky: Sticky = "none";
   /** When the first request went to `preferred` after a failover. */
   #failedOverAt: Micros | null = null;
   /** The clients of a site share these. */
   readonly probes: Probes | null;
-  /** This says when the latest attempt that has timed out was sent. */
-  #silentSince: Micros = 0;
-  /** A request through the log has timed out. Reads beside it then prove nothing, because an isolated replica may serve them. */
+  readonly retries: Retries;
+  /** A replica that the client has left must have served a probe that was sent after this time. */
+  #leftAt: Micros = 0;
+  /** A request through the log has failed. Reads beside it then prove nothing, because an isolated replica may serve them. */
   #needsLog = false;
   /** The hint is ignored for a while after a replica that it names has timed out. */
   #ignoresHintUntil: Micros = 0;
@@ -60,8 +64,15 @@ export class Route {
   #hintResumedAt: Micros = -Infinity;
 
   /** Without `members`, all replicas are members. The client tries at most the nearest `most` of them. */
-  constructor(order: readonly ReplicaId[], members?: ReplicaSet, probes: Probes | null = null, most = order.length) {
+  constructor(
+    order: readonly ReplicaId[],
+    members?: ReplicaSet,
+    probes: Probes | null = null,
+    retries = atEachTimer,
+    most = order.length,
+  ) {
     this.probes = probes;
+    this.retries = retries;
     this.#order = order;
     this.#most = most;
     this.replicas =
@@ -70,7 +81,7 @@ export class Route {
 
   /** Returns a route with the same members and hint, on which no request has failed. */
   copy(sticky = this.sticky): Route {
-    const copy = new Route(this.#order, undefined, this.probes, this.#most);
+    const copy = new Route(this.#order, undefined, this.probes, this.retries, this.#most);
     copy.replicas = this.replicas;
     copy.#leader = this.#leader;
     copy.#changes = this.#changes;
@@ -93,31 +104,46 @@ export class Route {
     return before !== null;
   }
 
-  /** An attempt at the replica with this index has timed out, so new requests begin at the next one. */
-  failOver(from: number, request: Request, now: Micros, timeout: Micros): void {
-    this.#needsLog =
-      (this.#needsLog && this.preferred !== 0) || (request.read === undefined && this.#canProbeWith(request));
-    this.preferred = (from + 1) % this.replicas.length;
-    this.#failedOverAt = null;
-    this.#silentSince = now - timeout;
-    if (this.hintedIndex(request, now) === from && this.#silentSince >= this.#hintResumedAt)
+  /** An attempt at the replica with this index has timed out. */
+  timedOut(at: number, request: Request, now: Micros, timeout: Micros): void {
+    if (!this.retries.followsAnswers) this.#moveTo((at + 1) % this.replicas.length, request, now - timeout);
+    if (this.hintedIndex(request, now) === at && now - timeout >= this.#hintResumedAt)
       this.#ignoresHintUntil = now + failbackTimeouts * timeout;
+  }
+
+  /** This replica has answered a request that had moved on, and that was last sent at `askedAt`. New requests begin there. */
+  answeredBy(replica: ReplicaId, request: Request, askedAt: Micros, now: Micros): void {
+    if (!this.retries.followsAnswers) return;
+    const at = Math.max(0, this.replicas.indexOf(replica));
+    if (at !== this.preferred) this.#changedAt = now;
+    this.#moveTo(at, request, askedAt);
+  }
+
+  /**
+   * Returns the index of the replica that gets a request after the one at `asked`. If a probe or another session has found a
+   * replica that answers since the request was sent at `askedAt`, the request follows there.
+   */
+  nextAfter(asked: number, askedAt: Micros, now: Micros): number {
+    const next = (asked + 1) % this.replicas.length;
+    if (!this.retries.followsAnswers) return next;
+    this.#followProbes(now);
+    return this.#changedAt > askedAt && this.preferred !== asked ? this.preferred : next;
   }
 
   /** Returns to the nearest replica that has served a probe since the failover, or without probes to the first after a while. */
   failBack(now: Micros, timeout: Micros): void {
-    if (this.probes === null) {
-      if (now - (this.#failedOverAt ??= now) > failbackTimeouts * timeout) this.preferred = 0;
-      return;
-    }
-    for (let at = 0; at < this.preferred; at++)
-      if (this.probes.hasServed(this.replicas[at]!, this.#silentSince, this.#needsLog && this.hint === null))
-        this.preferred = at;
+    if (this.probes !== null) this.#followProbes(now);
+    else if (now - (this.#failedOverAt ??= now) > failbackTimeouts * timeout) this.preferred = 0;
+  }
+
+  /** Where there are hints, the reply to a write may come from any replica, so it says nothing about the one that was asked. */
+  isAnsweredWhereAsked(request: Request): boolean {
+    return this.probes !== null && this.probes.accepts(request) && (this.hint === null || request.read !== undefined);
   }
 
   /** Returns whether a reply to a copy of this request would let the client return. */
   probesWith(request: Request): boolean {
-    return this.#canProbeWith(request) && (request.read === undefined || !this.#needsLog || this.hint !== null);
+    return this.isAnsweredWhereAsked(request) && (request.read === undefined || !this.#needsLog || this.hint !== null);
   }
 
   /**
@@ -157,6 +183,22 @@ export class Route {
     this.#arrange(members);
   }
 
+  #moveTo(index: number, request: Request, leftAt: Micros): void {
+    this.#needsLog =
+      (this.#needsLog && this.preferred !== 0) || (request.read === undefined && this.isAnsweredWhereAsked(request));
+    this.preferred = index;
+    this.#failedOverAt = null;
+    this.#leftAt = leftAt;
+  }
+
+  #followProbes(now: Micros): void {
+    for (let at = 0; at < this.preferred; at++)
+      if (this.probes?.hasServed(this.replicas[at]!, this.#leftAt, this.#needsLog && this.hint === null) === true) {
+        this.preferred = at;
+        this.#changedAt = now;
+      }
+  }
+
   /** A leader only changes the order, so that timeouts, probes and sticky clients treat it as they do the nearest replica. */
   #follow(hint: Hint): boolean {
     const before = this.#leader;
@@ -175,10 +217,5 @@ export class Route {
       .slice(0, this.#most);
     this.preferred = 0;
     this.#failedOverAt = null;
-  }
-
-  /** Where there are hints, the reply to a write may come from any replica, so it says nothing about the one that was asked. */
-  #canProbeWith(request: Request): boolean {
-    return this.probes !== null && this.probes.accepts(request) && (this.hint === null || request.read !== undefined);
   }
 }

@@ -140,11 +140,13 @@ export class RoutedClient extends Client {
     header?: ResponseHeader,
     group = 0,
     range = 0,
+    from?: ReplicaId,
   ): void {
     if (group === this.#view.directory.manager) return this.#onLookupReply(sequence, result, now);
     if (this.open === null || range !== this.range || sequence !== this.session.sequence) return;
     // Any former owner may have the result, but only the one that is being asked can refuse.
-    if (result !== null && !("moved" in result)) return super.reply(sequence, result, now, header);
+    if (result !== null && !("moved" in result))
+      return super.reply(sequence, result, now, header, group, range, group === this.group ? from : undefined);
     if (group !== this.group) return;
     if (result === null) return super.reply(sequence, result, now);
     if (this.#isDisplaced || this.hasGivenUp) return;
@@ -158,8 +160,6 @@ export class RoutedClient extends Client {
     // While the range is copied, each attempt would take room in the log through which its parts are fetched.
     if (this.#isDisplaced && this.#isLeaving && now - this.#displacedAt < this.timeout) return this.#awaitMove(now);
     if (this.#isDisplaced || this.#owner !== this.group) return this.#sendToOwner(now);
-    // A group that does not reply may have given the range away before it failed.
-    if (this.#view.known.map !== null && !this.wasRejected) this.#lookUp(now);
     super.timer(now);
   }
 
@@ -185,6 +185,12 @@ export class RoutedClient extends Client {
   protected override transmit(to: ReplicaId, request: Request): void {
     this.#isDisplaced = false;
     super.transmit(to, this.group === this.#view.directory.manager ? this.#openLookup() : request);
+  }
+
+  protected override onTimeout(now: Micros): void {
+    super.onTimeout(now);
+    // A group that does not reply may have given the range away before it failed.
+    if (this.#view.known.map !== null) this.#lookUp(now);
   }
 
   protected override finish(request: Request, result: OperationResult, now: Micros): void {

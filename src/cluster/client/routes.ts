@@ -7,6 +7,7 @@ import { leaderHint, type Hint } from "../../sdk/core/replies.ts";
 import type { GroupId } from "../group/spec.ts";
 import type { LoadPlan } from "./load-host.ts";
 import { Probes } from "./probes.ts";
+import { AdaptiveTimeout } from "./retries.ts";
 import { askOrder, Route, type Sticky } from "./route.ts";
 
 export class Routes {
@@ -20,17 +21,29 @@ export class Routes {
   readonly #stickyOf: (client: number) => Sticky;
 
   constructor(plan: LoadPlan, siteOf: (client: number) => number, stickyOf: (client: number) => Sticky) {
-    const { groups, layout, ask } = plan;
+    const { groups, layout, ask, requestTimeout } = plan;
     const most = ask === "own" ? 1 : Infinity;
     // The clients of a site share the lists of replicas, to save cache misses.
     const nearest = plan.sites.map((site) => [site, plan.nearest(site)] as const);
+    const allSites = new AdaptiveTimeout(requestTimeout);
+    const retriesAt = new Map(
+      plan.sites.map((site) => [site, plan.retries ?? new AdaptiveTimeout(requestTimeout, allSites)]),
+    );
     this.probes = groups.map(() => []);
     this.#unused = groups.map((target, group) => {
       const { initialLeader, witnesses, members } = target;
       const probes = this.probes[group]!;
       const routeAt = (site: number, order: readonly number[]): Route => {
-        if (plan.probes === true && group !== layout.manager) probes[site] = new Probes(target, plan.requestTimeout);
-        const route = new Route(askOrder(layout.nearest(group, order), witnesses), members, probes[site], most);
+        const retries = retriesAt.get(site)!;
+        if (plan.probes === true && group !== layout.manager)
+          probes[site] = new Probes(target, requestTimeout, retries);
+        const route = new Route(
+          askOrder(layout.nearest(group, order), witnesses),
+          members,
+          probes[site],
+          retries,
+          most,
+        );
         if (ask === "leader") route.setHint(leaderHint(initialLeader, -1));
         return route;
       };

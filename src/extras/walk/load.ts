@@ -6,6 +6,7 @@ import type { RecordedHistory } from "../../check/recorded-history.ts";
 import type { Client } from "../../cluster/client/client.ts";
 import type { LoadHost } from "../../cluster/client/load-host.ts";
 import { Load } from "../../cluster/client/load.ts";
+import { atEachTimer } from "../../cluster/client/retries.ts";
 import { millisecond, type Micros, type ReplicaSet } from "../../sdk/core/ids.ts";
 import type { Operation, OperationResult } from "../../sdk/core/operation.ts";
 import type { ResponseHeader } from "../../sdk/core/read-kind.ts";
@@ -88,6 +89,8 @@ export class WalkedLoad implements LoadHost {
         openLoop: null,
         // With 0, a lost request for the map is repeated with the next attempt.
         requestTimeout: this.#hasTransactions ? timeout : 0,
+        // The steps decide when a client repeats its request.
+        retries: atEachTimer,
         think: 0,
         drawsStarts: false,
         unicast: walk.settings.unicast,

@@ -149,10 +149,10 @@ export class LinKvClients {
       this.hasServedRead[to] ||= result !== null;
     }
     if (result !== null && operation.type === "put") this.#doneWriteAt[to] = Math.max(this.#doneWriteAt[to] ?? 0, at);
-    if (result !== null) return load.answered({ client, sequence, result });
+    if (result !== null) return load.answered({ client, sequence, result }, to);
     this.failures.add(to, now, quote(line), this.areSticky && operation.type !== "get" ? stickyBackoff : undefined);
     const { code } = body;
-    if (mayRepeat(operation, code === errorCodes.unavailable)) load.answered({ client, sequence, result: null });
+    if (mayRepeat(operation, code === errorCodes.unavailable)) load.answered({ client, sequence, result: null }, to);
     else load.abandoned(client, definiteErrors.has(code));
   }
 

@@ -19,7 +19,7 @@ import { NotTaken, type Answer, type Connection } from "./system.ts";
 export interface ExternalClientListener {
   readonly now: Micros;
   /** Takes a reply like a replica's. A null `result` makes the client try another member. */
-  answered(reply: Reply): void;
+  answered(reply: Reply, member: ReplicaId): void;
   /** The outcome of the client's open request will never be known. */
   abandoned(client: number): void;
   /** The member will never accept such a request, so the run cannot go on. */
@@ -91,7 +91,9 @@ export class ExternalClient {
     if (outcome instanceof UsageError) return this.#listener.refused(to, reasonOf(outcome));
     if (outcome instanceof Error) {
       this.failures.add(to, this.#listener.now, reasonOf(outcome));
-      return isUnknown ? this.#listener.abandoned(client) : this.#listener.answered({ client, sequence, result: null });
+      return isUnknown
+        ? this.#listener.abandoned(client)
+        : this.#listener.answered({ client, sequence, result: null }, to);
     }
     const position = outcome.revision;
     this.hasRevisions &&= position !== undefined;
@@ -100,7 +102,7 @@ export class ExternalClient {
       position === undefined
         ? undefined
         : { position, mark: 0, versions: keysSeen(operation, outcome).map(() => position) };
-    this.#listener.answered({ client, sequence, result: resultOf(operation, outcome), header });
+    this.#listener.answered({ client, sequence, result: resultOf(operation, outcome), header }, to);
   }
 
   async #answerOf(to: ReplicaId, { operation, read }: Request, signal: AbortSignal): Promise<Answer> {

@@ -27,6 +27,8 @@ export interface Behaviour {
   readonly losesPackets: boolean;
   /** Turns the time that a message takes in a network card into whole µs. Rounding up made even the fastest card add a delay. */
   readonly roundCardTime: (micros: number) => Micros;
+  /** The clients' timeout follows their replies, and they go on with the replica that answers. Otherwise see former-retries.ts. */
+  readonly adaptsTimeouts: boolean;
 }
 
 const lowestAmongEquals = (topology: Topology, replicas: number, site: number): ReplicaId[] =>
@@ -46,6 +48,7 @@ const revision0: Behaviour = {
   lockRules: { waitsInLine: false, allowsForRounds: false },
   losesPackets: false,
   roundCardTime: Math.ceil,
+  adaptsTimeouts: false,
 };
 const revision1: Behaviour = { ...revision0, noticesCrashes: true, nearestFirst };
 const revision2: Behaviour = { ...revision1, competes: true };
@@ -54,7 +57,8 @@ const revision4: Behaviour = { ...revision3, lockRules: { waitsInLine: true, all
 const revision5: Behaviour = { ...revision4, losesPackets: true };
 const revision6: Behaviour = { ...revision5, lockRules: { waitsInLine: true, allowsForRounds: true } };
 const revision7: Behaviour = { ...revision6, roundCardTime: Math.round };
-const revisions = [revision0, revision1, revision2, revision3, revision4, revision5, revision6, revision7];
+const revision8: Behaviour = { ...revision7, adaptsTimeouts: true };
+const revisions = [revision0, revision1, revision2, revision3, revision4, revision5, revision6, revision7, revision8];
 
 export const latestRevision = revisions.length - 1;
 

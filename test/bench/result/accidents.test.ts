@@ -56,7 +56,7 @@ test.each([
 );
 
 test("a suspension replaces the advice about timeouts", () => {
-  const observed = { ...live(0), requestTimeoutMs: 1, undecided: null };
+  const observed = { ...live(0), timeouts: 1, undecided: null };
   expect(warningsOf(observed)).toMatchObject([{ rule: "timeouts" }]);
   expect(warningsOf({ ...observed, accidents: accidentWarnings(observed, 6e6, undefined) })).toEqual([
     { rule: "suspended", detail: expect.stringContaining("6.0 s") },

@@ -4,6 +4,7 @@ import abd from "../../../protocols/abd/index.ts";
 import raft from "../../../protocols/raft/index.ts";
 import { Client } from "../../../src/cluster/client/client.ts";
 import { Probes } from "../../../src/cluster/client/probes.ts";
+import { AdaptiveTimeout } from "../../../src/cluster/client/retries.ts";
 import { Route } from "../../../src/cluster/client/route.ts";
 import { second } from "../../../src/sdk/core/ids.ts";
 import { simulateProtocol } from "../../../src/extras/testing/simulation.ts";
@@ -19,8 +20,10 @@ const [write, read] = [
 /** Returns a client whose write has timed out at replica 0. `ask` completes an operation, and returns who got it. */
 const failedOver = (prepare = (_route: Route) => {}) => {
   const asked = [];
-  const probes = new Probes({ registers: false, commutative: false, learner: null }, timeout);
-  const route = new Route([0, 1, 2], undefined, probes);
+  const retries = new AdaptiveTimeout(timeout);
+  retries.replied(0, 0);
+  const probes = new Probes({ registers: false, commutative: false, learner: null }, timeout, retries);
+  const route = new Route([0, 1, 2], undefined, probes, retries);
   prepare(route);
   const host = {
     readObservers: [{ by: "local", join: () => 0, began() {} }],
@@ -58,7 +61,7 @@ test.each([
   ["a result that is later than the timeout", true, 4.1, 1],
 ])("the replica that a client asks after %s of a probe", (_, isServed, at, replica) => {
   const { ask, answerProbe } = failedOver();
-  ask(write, 2);
+  ask(write, 2.01);
   answerProbe(isServed, at);
   expect(ask(write, at)[0]).toBe(replica);
 });

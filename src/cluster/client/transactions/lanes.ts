@@ -52,7 +52,7 @@ export class LanedClient extends Client {
       ...(seat.host.readObservers && { readObservers: seat.host.readObservers }),
       reachable: (replica, _, group) => seat.host.reachable(replica, seat.index, group),
       send: (to, request, range, group) => this.#send(to, request, range, group),
-      backoff: (request, attempts) => seat.host.backoff?.(request, attempts) ?? 0,
+      counted: (event) => seat.host.counted?.(event),
       setTimer: (delay, range) => this.#setDeadline(range, seat.host.now + delay),
       clearTimer: (range) => this.#setDeadline(range, Infinity),
       completed: (_, result, _latency, _shared, _sent, range) => this.#answered(range, result),
@@ -99,8 +99,9 @@ export class LanedClient extends Client {
     header?: ResponseHeader,
     group = 0,
     range = 0,
+    from?: ReplicaId,
   ): void {
-    this.#lanes.get(range)?.client.reply(sequence, result, now, header, group, range);
+    this.#lanes.get(range)?.client.reply(sequence, result, now, header, group, range, from);
   }
 
   override timer(now: Micros): void {
@@ -162,6 +163,7 @@ export class LanedClient extends Client {
     const lane = this.#lanes.get(range)!;
     const first = lane.queue.shift()!;
     this.group = lane.client.group;
+    this.neededRepeat ||= lane.client.neededRepeat;
     if (lane.queue.length > 0) this.#submitFirst(lane);
     const reply = decodeReply(result);
     this.seat.watcher?.answered(first.call, reply);

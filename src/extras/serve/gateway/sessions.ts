@@ -112,7 +112,8 @@ export class Sessions implements ClientHost {
     this.#maps = new Agreeing(config.manager?.toleratedTraitors ?? 0);
     this.#idle = homes.map(() => []);
     links.on("linked", (node, up) => {
-      if (!up) for (const { client } of this.#sessions) client.disconnected(this.#replicaOn(node, client.group));
+      if (!up)
+        for (const { client } of this.#sessions) client.disconnected(this.#replicaOn(node, client.group), this.#now);
     });
     links.on("received", (node, message) => {
       if (message.type === "state") this.#learn(node, message.state);
@@ -285,7 +286,7 @@ export class Sessions implements ClientHost {
       if (changes <= this.#members[group]!.changes) continue;
       this.#members[group] = { members, changes };
       for (const routes of this.#routes) routes[group]!.membersChanged(members, changes);
-      for (const { client } of this.#sessions) client.membersChanged();
+      for (const { client } of this.#sessions) client.membersChanged(this.#now);
     }
   }
 
