@@ -6,7 +6,7 @@ import type { Micros } from "../../sdk/core/ids.ts";
 import type { OperationResult } from "../../sdk/core/operation.ts";
 import { replyBytes } from "../../sdk/core/replies.ts";
 import { requestBytes, type Request } from "../../sdk/core/request.ts";
-import { atEachTimer, type Retries } from "../../cluster/client/retries.ts";
+import type { Retries } from "../../cluster/client/retries.ts";
 import { microsPerCardByte } from "./card.ts";
 import { behaviourOf } from "./revisions.ts";
 import type { World } from "./world.ts";
@@ -15,9 +15,7 @@ import type { World } from "./world.ts";
 const gain = 1 / 16;
 
 export class FormerRetries implements Retries {
-  readonly followsAnswers = atEachTimer.followsAnswers;
-  readonly remaining = atEachTimer.remaining;
-  readonly replied = atEachTimer.replied;
+  readonly followsAnswers = false;
   readonly #clients: number;
   /** The µs that one byte takes on the narrowest link, or 0 if bandwidth is unlimited. */
   readonly #perByte: number;
@@ -33,6 +31,12 @@ export class FormerRetries implements Retries {
     this.#clients = clients;
     this.#perByte = behaviourOf(settings).shapesClients ? Math.max(onLinks, onCards) : 0;
   }
+
+  remaining(): Micros {
+    return 0;
+  }
+
+  replied(): void {}
 
   completed(request: Request, result: OperationResult): void {
     const bytes = requestBytes(request) + replyBytes({ client: request.client, sequence: request.sequence, result });
