@@ -51,6 +51,19 @@ test("distant clients get the open requests that a rate needs, and the steps rem
   expect(runs[1].replay).toContain(`outstanding=${runs[1].openLoop.outstanding}`);
 });
 
+test("slow steps have enough requests, say how long they took, and remain one series", async () => {
+  const flags = flagsOf({ protocol: ["raft"], costs: "even", duration: "5s", unstated: ["duration", "warmup"] });
+  const result = await ramped(flags, 100, 200);
+  const { runs } = result;
+  for (const { completed } of runs) expect(completed).toBeGreaterThan(1850);
+  expect(runs.map(({ replay }) => /--duration (\S+)/.exec(replay)[1])).toEqual(["20s", "10s"]);
+  expect({ ...conditions(runs[0]), rate: 200 }).toEqual(conditions(runs[1]));
+  expect(saturationSummary(result, "brief")).toContain("10 or 20 s");
+  const warnings = ["timeouts", "warmup"].map((name) => ({ rule: name, detail: "" }));
+  const overloaded = { ...result, runs: runs.map((run) => ({ ...run, warnings })) };
+  expect(saturationSummary(overloaded, "brief")).not.toMatch(/requestTimeout|--warmup/);
+});
+
 test("a limit that the user has set stays, and is not taken for the protocol's", async () => {
   const result = await ramped({ ...distant, set: ["outstanding=16"] }, 200);
   const reason = /limit of 16 open requests \(--set run\.outstanding\), and the protocol was not saturated/;

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { Outcome } from "../../../src/bench/run/outcome.ts";
 import type { Knee, RunResult } from "../../../src/bench/result/result.ts";
-import { saturate, type JobRunner, type Ramp } from "../../../src/bench/saturation/saturate.ts";
+import { planAt, saturate, type JobRunner, type Ramp } from "../../../src/bench/saturation/saturate.ts";
 import { flagsOf } from "../../support/flags.ts";
 import { noLatency, run } from "../../report/fixture.ts";
 import { simulation } from "../../support/kinds.ts";
@@ -154,3 +154,16 @@ test.each([
     expect(knees[0]).toMatchObject({ rateOpsPerSec: 7340, brokeAtOpsPerSec: 8000 });
   },
 );
+
+test.each([
+  [10, {}, 200],
+  [300, {}, 7],
+  [1000, {}, 5],
+  [10, { unstated: [] }, 5],
+  [10, { scenario: "leader-crash" }, 5],
+  [10, { scenario: "follower-always-slow" }, 200],
+  [10, { transport: "inproc", costs: undefined }, 5],
+])("a step at %i ops/s with %j lasts %i s", async (rate, flags, seconds) => {
+  const plan = await planAt({ ...ramp.flags, duration: "5s", unstated: ["duration"], ...flags }, rate, ".");
+  expect([plan.duration, plan.typed.duration]).toEqual([seconds * 1e6, `${seconds}s`]);
+});
