@@ -20,28 +20,45 @@ export const degradedNote = (series: readonly NamedRuns[]): string[] =>
     ? ["replicas down from the start, measured after their failover"]
     : [];
 
-/** Returns one note if some series can react to the faults sooner than others, which then decides who recovers first. */
-export function unequalDetection(series: readonly NamedRuns[]): string[] {
-  // Only a crash breaks connections at once.
-  const hasCrash = series.some(({ runs }) => runs.some(({ faults }) => faults?.injected.crash));
-  // The election timeout of a protocol whose leader stayed has played no part.
-  const affected = series.map(({ name, runs }) => ({
-    name,
-    runs: runs.filter((run) => !hasLeader(run) || hadElection(run)),
-  }));
-  const described = detectionsOf(affected).filter(({ all }) =>
+/** Only a crash closes connections at once. */
+const hadCrash = (run: RunResult): boolean => Boolean(run.faults?.injected.crash);
+
+const noticedCrash = (run: RunResult): boolean => {
+  const replicas = run.failureDetection?.replicas ?? "none";
+  return hadCrash(run) && replicas !== "none" && replicas.brokenConnection;
+};
+
+/** The election timeout of a protocol whose leader stayed has played no part. */
+const neededTimeout = (run: RunResult): boolean => !noticedCrash(run) && (!hasLeader(run) || hadElection(run));
+
+/** Returns the series that have such runs and declare how they detect a failure in them. */
+const detecting = (series: readonly NamedRuns[], applies: (run: RunResult) => boolean) =>
+  detectionsOf(series.map(({ name, runs }) => ({ name, runs: runs.filter(applies) }))).filter(({ all }) =>
     all.every(({ replicas }) => replicas && replicas !== "none"),
   );
-  const soonest = described.map(({ all }) =>
-    Math.min(
-      ...all.map(({ replicas }) =>
-        typeof replicas !== "object" || (hasCrash && replicas!.brokenConnection) ? 0 : replicas!.silenceMs[0],
-      ),
-    ),
-  );
-  return new Set(soonest).size < 2
+
+const silencesOf = (all: readonly Detection[]): number[] =>
+  all.flatMap(({ replicas }) => (replicas === null || replicas === "none" ? [] : replicas.silenceMs));
+
+/** Returns one note if some series noticed a crash at once while others waited, which then decides who recovers first. */
+export function closedConnectionNote(series: readonly NamedRuns[]): string[] {
+  const noticing = detecting(series, noticedCrash);
+  const waiting = detecting(series, (run) => hadCrash(run) && neededTimeout(run));
+  if (noticing.length === 0 || waiting.length === 0) return [];
+  const subject = (own: typeof waiting, verb: string): string =>
+    `${new Intl.ListFormat("en-GB").format(own.map(({ name }) => name))} ${verb}${own.length > 1 ? "" : "s"}`;
+  const silence = span(waiting.flatMap(({ all }) => silencesOf(all)));
+  return [
+    `after a crash, ${subject(noticing, "notice")} the closed connection at once, while ${subject(waiting, "wait")} for ${silence} of silence, which can decide who recovers first. The scenario leader-isolated closes no connection, so it compares them without this difference`,
+  ];
+}
+
+/** Returns one note if some series wait for a shorter silence than others, which also decides who recovers first. */
+export function unequalDetection(series: readonly NamedRuns[]): string[] {
+  const described = detecting(series, neededTimeout);
+  return new Set(described.map(({ all }) => Math.min(...silencesOf(all)))).size < 2
     ? []
-    : [`the protocols react to a failure at different times: ${reactionsOf(described, hasCrash)}`];
+    : [`the protocols react to a failure at different times: ${reactionsOf(described, false)}`];
 }
 
 const detectionsOf = (series: readonly NamedRuns[]) =>
@@ -73,7 +90,7 @@ function reactionOf(all: readonly Detection[], withConnections: boolean): string
   if (all.some(({ replicas }) => replicas === null)) return "not declared";
   const known = all.flatMap(({ replicas }) => (replicas === null || replicas === "none" ? [] : [replicas]));
   if (known.length === 0) return "not needed";
-  const silence = `${span(known.flatMap(({ silenceMs }) => silenceMs))} of silence`;
+  const silence = `${span(silencesOf(all))} of silence`;
   return withConnections && known.some(({ brokenConnection }) => brokenConnection)
     ? `on a broken connection or after ${silence}`
     : `after ${silence}`;
