@@ -84,6 +84,7 @@ test("if too many replicas refuse, the message has their reasons", async () => {
   const behaviours = ["refuses", "fails", "refuses"];
   await expect(saveLatest(clusterOf(behaviours), () => {})).rejects.toThrow(reasons);
   await expect(saveLatest(clusterOf([...behaviours, "sends"], 1), () => {})).rejects.toThrow(reasons);
+  await expect(saveLatest(clusterOf(behaviours, 0), () => {})).rejects.toThrow("no replica has sent its snapshot");
   await expect(saveReplica(clusterOf(behaviours), 0, () => {})).rejects.toThrow("replica 0 needs 300 MiB");
 });
 
