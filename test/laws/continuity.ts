@@ -1,8 +1,12 @@
 /** A setting too small to matter moves no figure by more than a seed does, or by 2 % if that is more. */
+import { relative } from "node:path";
 import type { RunResult } from "../../src/bench/result/result.ts";
 import { type Change, changed, type Command, valueIn } from "./command.ts";
+import { overloadDuration } from "./draw.ts";
 import { movedFigure } from "./figures.ts";
 import type { Comparison, Law } from "./law.ts";
+
+const harmless = relative(".", `${import.meta.dirname}/harmless.yaml`);
 
 /** Returns the changes that are too small to matter for this command. */
 function smallChanges(command: Command, { costs, options, workload }: RunResult): Change[] {
@@ -21,7 +25,7 @@ function smallChanges(command: Command, { costs, options, workload }: RunResult)
     has("--rate") && more("--rate", 1e-4),
     workload.name === "conflict" && more("reads", 1e-7),
     workload["conflict"] === 0 && more("--conflict", 1e-7),
-    !has("--scenario") && { "--scenario": "none" },
+    !has("--scenario") && { "--scenario": valueIn(command, "--duration") === overloadDuration ? harmless : "none" },
   ].filter((change) => change !== false);
 }
 

@@ -29,7 +29,31 @@ const scenarios = new Map([...builtIn("scenarios")].map(([name, file]) => [name,
 /** Returns the file of a built-in scenario, or "" if there is none. */
 export const scenarioText = (name = ""): string => scenarios.get(name) ?? "";
 
+/** One command in this many is an overload. */
+const overloadEvery = 10;
+
+/** An overload lasts this long, which harmless.yaml relies on. */
+export const overloadDuration = "10s";
+
+/** Slow CPUs or full cards make replies take about as long as `requestTimeout`, with a few hundred requests in all. */
+function drawOverload(random: Random): Command {
+  const cpus = { "--costs": "chain-osdi04", "--total-clients": pick(random, [90, 120, 180]) };
+  const cards = { "--costs": "none", nicMbps: 1, valueBytes: "2KiB", "--total-clients": pick(random, [30, 45, 60]) };
+  return changed(["run"], {
+    "-p": shuffled(protocols, random).slice(0, 2).join(","),
+    "--transport": "sim",
+    "--topology": pick(random, ["lan", "even-2ms"]),
+    "--replicas": pick(random, [3, 3, 4, 5]),
+    "--conflict": pick(random, [0, 0.02, 0.3]),
+    ...pick(random, [cpus, cpus, cards]),
+    "--duration": overloadDuration,
+    "--warmup": "4s",
+    "--seed": 1 + random.below(1000),
+  });
+}
+
 export function drawCommand(seed: number): Command {
+  if (seed % overloadEvery === 3) return drawOverload(createRandom(seed, "overload"));
   const random = createRandom(seed, "command");
   const scenario = random.unit() < 0.35 ? pick(random, [...scenarios.keys()]) : undefined;
   const needs = /^needs: (.*)/m.exec(scenarioText(scenario))?.[1] ?? "";

@@ -104,3 +104,20 @@ test.each([
   const command = between("-p multipaxos,epaxos --sites JP,CA,VA,EU,OR --conflict 1 --duration 2s");
   expect(await violationsOf(name, command, 1, faulty)).toMatch(new RegExp(`^${name}, seed 1: .*\n  paxbench run `));
 });
+
+test("Continuity holds for an overload whose replies take longer than requestTimeout", async () => {
+  const command = commandOf("paxbench run -p raft --costs chain-osdi04 --clients 60 --duration 10s --repeat 2");
+  expect(await violationsOf("Continuity", command, 1, execute)).toBe("");
+});
+
+test("Patience holds where the old leader is never told that it was replaced", async () => {
+  const command = between("-p omnipaxos,epaxos --scenario ring --conflict 0.3 --duration 8s");
+  expect(await violationsOf("Patience", command, 1, execute)).toBe("");
+});
+
+test("Patience notices a timeout that chooses the winner", async () => {
+  const command = changed(between(`${isolated} --set raft.electionTimeout=1500`), { "--duration": "7s" });
+  const swapped = { "raft.electionTimeout": 400, "omnipaxos.electionTimeout": 700 };
+  const faulty = changing((each) => valueIn(each, "requestTimeout") !== undefined, swapped);
+  expect(await violationsOf("Patience", command, 1, faulty)).toMatch(/^Patience, seed 1: in longestWait/);
+});

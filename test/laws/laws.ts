@@ -5,6 +5,7 @@ import type { Law } from "./law.ts";
 import { name } from "./name.ts";
 import { oneVerdict } from "./one-verdict.ts";
 import { order } from "./order.ts";
+import { patience } from "./patience.ts";
 import { seed } from "./seed.ts";
 
-export const laws: readonly Law[] = [company, name, order, continuity, seed, oneVerdict];
+export const laws: readonly Law[] = [company, name, order, continuity, seed, oneVerdict, patience];

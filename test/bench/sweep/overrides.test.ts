@@ -124,11 +124,12 @@ const timersOf = ({ plan }: { plan: Plan }) =>
     .join(" ");
 
 test("timeoutScale multiplies a plan's timers, also at refined points, but not typed ones", async () => {
-  const sweep = await swept("failover", { conflict: "0", scenario: "leader-isolated" }, ["timeoutScale=1,2"]);
+  const plan = saved({ protocol: ["omnipaxos", "raft"], transport: "sim", set: { "run.requestTimeout": 5000 } });
+  const sweep = await swept(plan, { clients: "1" }, ["timeoutScale=1,2"]);
   expect(sweep.points.map(timersOf)).toEqual(["500 1000 5000", "1000 2000 10000"]);
   const added = await planPoints(sweep, "timeoutScale", [{ ...sweep.points[0]!.varied, timeoutScale: 1.5 }], folder);
   expect(added.map(timersOf)).toEqual(["750 1500 7500"]);
-  const { points } = await swept("failover", { set: ["timeoutScale=2", "requestTimeout=5000"] });
+  const { points } = await swept(plan, { set: ["timeoutScale=2", "requestTimeout=5000"] });
   expect(timersOf(points[0]!)).toBe("1000 2000 5000");
 });
 

@@ -51,7 +51,8 @@ test("nothing outside the window leaves a trace", () => {
     clientBytes: 70,
     arrived: 2,
     dropped: 1,
-    repeated: 0,
+    timeouts: 0,
+    rejections: 0,
     longestStall: second,
   });
   expect([...recorder.commandSizes]).toEqual([
@@ -146,7 +147,8 @@ test.each(["the shorter", "the longer"])(
       clientBytes: 140,
       arrived: 4,
       dropped: 2,
-      repeated: 0,
+      timeouts: 0,
+      rejections: 0,
       longestStall: 2 * second,
     });
     expect(summarize(sum.histogram("response", 0))).toMatchObject({ count: 2, max: 8.003 });

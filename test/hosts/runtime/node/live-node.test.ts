@@ -31,7 +31,7 @@ const rewrites = (protocol: Protocol): string[] => {
     },
     append: () => seen.push("append"),
     flush: () => seen.push("flush"),
-    compact: nothing,
+    isWorthCompacting: () => false,
     rewrite: (records: Iterable<Uint8Array>) => seen.push(`rewrite with ${[...records].length}`),
   } as unknown as Journal;
   const settings = {
