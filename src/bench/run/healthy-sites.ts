@@ -9,19 +9,23 @@ import type { Faults } from "../result/result.ts";
 
 /** Returns the sites with clients whose nearest replica no fault has singled out. If there are none, all count. */
 export const healthySites = (plan: Plan, events: Faults["events"]): readonly number[] => {
-  const { topology, replicas } = plan;
+  const { replicas } = plan;
   const hit = events
     .filter(({ fault }) => isFailure(fault) && fault.manager !== true)
     .flatMap((event) => victimsOf(event, replicas));
   const all = clientsOf(plan).sites;
-  const spared = all.filter(
-    (site) => !hit.includes(site < replicas ? site : nearestFirst(topology!, replicas, site)[0]!),
-  );
+  const spared = all.filter((site) => !hit.includes(replicaOf(plan, site)));
   return spared.length > 0 ? spared : all;
 };
 
+export const replicaOf = ({ topology, replicas }: Plan, site: number): number =>
+  site < replicas ? site : nearestFirst(topology!, replicas, site)[0]!;
+
 /** A fault of a single link has no victim, because both ends can still reach the others. */
-const victimsOf = ({ fault, victim }: Faults["events"][number], replicas: number): readonly (Target | "all")[] => {
+export const victimsOf = (
+  { fault, victim }: Faults["events"][number],
+  replicas: number,
+): readonly (Target | "all")[] => {
   if (victim !== undefined) return victim === null ? [] : [victim];
   if (fault.type === "only") return [...Array(replicas).keys()].filter((one) => !fault.pairs.flat().includes(one));
   if (fault.type === "heal" || fault.type === "restart") return [];

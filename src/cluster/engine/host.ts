@@ -117,6 +117,8 @@ export interface Observer extends Pick<ShardObserver, "reached"> {
   returned?(records: number): void;
   /** Only the fuzzer's hosts implement this. It gets each batch before the protocol does. */
   proposed?(command: Command): void;
+  /** The replica has taken requests of clients, which end in `read` if they are reads beside the log, and else in `executed`. */
+  asked?(areReads: boolean): void;
   /** A request to all replicas has got an id here. Messages may name it by that id, without its payload. */
   adopted?(command: Command): void;
   /** A replica of a Byzantine protocol has dropped a message, because it did not decode or its handler threw. */

@@ -42,6 +42,7 @@ export class OwnCommands {
     const size = arrivals.reduce((sum, { requests }) => sum + requests, 0);
     const waiting = { command, arrivals, size, since, batchSize, committed: false, fast: false, ids: null };
     this.#waiting.set(command.id, waiting);
+    this.#observer.asked?.(false);
     if (this.#waiting.size < this.#sweepAt) return;
     // A forwarded command may be lost. Once the retries of its requests have been executed, no client waits for it.
     this.takeExecuted();

@@ -65,6 +65,7 @@ export class PendingReads {
   }
 
   add(request: Request, { by }: ReadOptions, now: Micros): void {
+    this.#observer.asked?.(true);
     if ((by !== "snapshot" && !this.serves(by)) || !isReadOnly(request.operation))
       return this.#host.respond(request.client, request.sequence, null);
     if (by === "snapshot") return this.#answerIfClosed(request, now, now);

@@ -1,6 +1,9 @@
 /** The bars of a sweep over two settings. The first groups them, the second colours them, and each protocol has a panel. */
 import type { TopLevelSpec } from "vega-lite";
+import { cutOffIn, longestWait } from "../../bench/result/metric.ts";
 import { outageIn } from "../../bench/result/outage.ts";
+import { captionOfWaits } from "../findings/outages.ts";
+import { pointsOf } from "../findings/points.ts";
 import { hasFewValues, seriesByValue } from "../series/coloured.ts";
 import { keysIn, showing } from "../series/excerpt.ts";
 import { isUnanswered, type Measure } from "../series/measures.ts";
@@ -15,10 +18,12 @@ import { boundsNote } from "./sweep-lines.ts";
 import { axisTitle, frame, pooled } from "./theme.ts";
 import { axisOver, rangeOf } from "./value-axis.ts";
 
-/** These bars have no room for words, which a run needs if it stopped or has only a lower bound. */
-export function suitsGroups({ of }: Measure, setting: Setting): boolean {
+/** These bars have no room for words, which a run needs if it stopped, cut off sites or has only a lower bound. */
+export function suitsGroups({ of, name }: Measure, setting: Setting): boolean {
   const keys = keysIn(setting);
-  const needsWords = setting.runs.some((run) => outageIn(run) || isUnanswered(of, run));
+  const needsWords = setting.runs.some(
+    (run) => outageIn(run) || (name === longestWait.name && cutOffIn(run)) || isUnanswered(of, run),
+  );
   return keys.length === 2 && hasFewValues(setting, keys[1]!) && !needsWords;
 }
 
@@ -49,6 +54,7 @@ export function twoSettings(measure: Measure, whole: Setting, medium: Medium): T
   const most = Math.max(...bars.map(({ runs }) => runs));
   const subject = `${measure.title} by ${titleOf(grouping, whole.runs)} and ${titleOf(colouring, whole.runs)}`;
   const title = pooled(subject, setting, measure) + (most > 1 ? `: median of ${most} runs` : "");
-  const extras = { key: mirrorNote(measure, setting.runs), notes: boundsNote(most), parts };
+  const notes = [...boundsNote(most), ...captionOfWaits(measure, pointsOf(whole, grouping))];
+  const extras = { key: mirrorNote(measure, setting.runs), notes, parts };
   return { ...body, ...frame(title, setting, medium, extras) };
 }

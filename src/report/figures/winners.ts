@@ -1,6 +1,7 @@
 /** The map of winners: a grid over two keys of a sweep, whose cells name the best series and their lead. */
 import type { TopLevelSpec } from "vega-lite";
 import type { RunResult } from "../../bench/result/result.ts";
+import { captionOfWaits } from "../findings/outages.ts";
 import { pointsOf, runsAt } from "../findings/points.ts";
 import { exactly, leadIn, type Standing, standings } from "../findings/rank.ts";
 import { keyOfMap, winnersOf } from "../findings/winners.ts";
@@ -69,7 +70,14 @@ export function winners(measure: Measure, key: string, whole: Setting, medium: M
     layer,
   }));
   const title = `${measure.better === "less" ? "Lowest" : "Highest"} ${measure.title.toLowerCase()}`;
-  const framed = frame(pooled(title, setting, measure), setting, medium, { notes: keyOfMap(all), parts });
+  const notes = [
+    ...keyOfMap(all),
+    ...captionOfWaits(
+      measure,
+      all.map(({ point }) => point),
+    ),
+  ];
+  const framed = frame(pooled(title, setting, measure), setting, medium, { notes, parts });
   return { ...framed, spacing: 14, vconcat } as TopLevelSpec;
 }
 

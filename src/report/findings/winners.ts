@@ -17,7 +17,7 @@ const signs = [
   { sign: "?", meaning: "cannot be ranked", applies: ({ doubt }: Standing) => doubt !== null },
   {
     sign: "†",
-    meaning: "without protocols that were overloaded, failed a check or were spared a fault",
+    meaning: "without protocols that were overloaded, failed a check, were spared a fault or cut off more sites",
     applies: ({ flawed }: Standing) => flawed.length > 0,
   },
   {

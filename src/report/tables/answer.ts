@@ -2,6 +2,7 @@
 import { isStall } from "../../bench/result/metric.ts";
 import { captionOfMarks, keyOfMarks, markOf, marks } from "../findings/marks.ts";
 import { type Metric, nounInTable } from "../findings/metrics.ts";
+import { captionOfWaits } from "../findings/outages.ts";
 import { byPanel, byValue, type Point, runsAt, seriesAt, shownValue, withPanels } from "../findings/points.ts";
 import { contenders, hasStopped, medians, type Standing, toleratedBy, valueText } from "../findings/rank.ts";
 import type { Doubt } from "../findings/reasons.ts";
@@ -67,7 +68,7 @@ export function answerTable(
       ...curves.map(({ names, cells, isBaseline: is }) => [names.join(", ") + (is ? " (baseline)" : ""), ...cells]),
     ],
     notes: keyOfMarks(columns, said),
-    caption: captionOfMarks(columns),
+    caption: [...captionOfMarks(columns), ...captionOfWaits(measure, points)],
     best: curves.map(({ name }) =>
       columns.flatMap((one, index) => (markOf(name, one) === marks.best ? index + 1 : [])),
     ),
@@ -123,6 +124,7 @@ export function mapTable(metric: Metric, all: readonly Standing[]): AnswerTable 
     title: `Who has the ${metric.best} ${nounInTable(metric, runsAt(points))}${unit && ` in ${unit}`}, by ${titleOf(axis[0]!.key!, runsAt(points))}`,
     cells: [["", ...axis.map(headingOf)], ...rows],
     notes: keyOfMap(all, "Brackets"),
+    caption: [...keyOfMap(all, "Brackets"), ...captionOfWaits(metric.measure, points)],
     words: true,
   };
 }
