@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import { sampleOf } from "../../../src/bench/result/lead.ts";
-import { metricNamed } from "../../../src/bench/result/metric.ts";
+import { cutOffIn, metricNamed } from "../../../src/bench/result/metric.ts";
 import { outageIn, unservedSites } from "../../../src/bench/result/outage.ts";
 import { includesTimeout } from "../../../src/report/series/waits.ts";
 import { flagsOf } from "../../support/flags.ts";
@@ -94,3 +94,18 @@ test.each(["9900ms", "8700ms", "6s", "1s"])(
     expect([cutOffOf(run), unservedSites(run), outageIn(run)]).toEqual([[], [], null]);
   },
 );
+
+test.each([
+  ["follower-crash", { warmup: "1500ms", duration: "12s" }],
+  ["leader-crash", { duration: "20s" }],
+])("%s in that overload stops no healthy site, although some miss a wave", async (scenario, times) => {
+  const flags = flagsOf({ costs: "chain-osdi04", clients: "60", scenario, ...times });
+  const run = await simulatedResult(await planOf(flags, "."));
+  expect([cutOffIn(run), outageIn(run)]).toEqual([0, null]);
+});
+
+test("the loss of a majority in that overload is an outage", async () => {
+  const scenario = saved("name: loss\nsteps: [{ at: 6s, crash: 1 }, { at: 6s, crash: 2 }]", "loss.yaml");
+  const flags = flagsOf({ costs: "chain-osdi04", clients: "60", scenario, duration: "14s" });
+  expect(outageIn(await simulatedResult(await planOf(flags, ".")))).toMatchObject({ recovered: false });
+});
