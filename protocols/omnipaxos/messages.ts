@@ -26,8 +26,8 @@ export const slot = uint;
 export const messages = union({
   // Ballot Leader Election (Figure 4).
 
-  /** HBRequest starts the sender's `round`. The sender is in that configuration. */
-  heartbeat: { round: uint, configuration: uint },
+  /** HBRequest starts the sender's `round`. The sender is in that configuration, and tells its qc, as in a reply. */
+  heartbeat: { round: uint, configuration: uint, quorumConnected: bool },
   /**
    * HBReply has the sender's ballot, and whether it heard from a majority in its own last round. `lostLeader` is the
    * ballot of a leader that the sender has lost and cannot replace, or 0.

@@ -43,7 +43,7 @@ export const servicesOf = (env: Env, effects: Output, options: Options, server: 
     commandAt: (slot) => log.at(slot),
     beforeSnapshotPart: () => !isInAcceptPhase(),
     afterSnapshotMessage(from, isComplete) {
-      server.election.onCatchUp(from, server.paxos.promised);
+      server.election.onLogMessage(from, server.paxos.promised);
       serviceLayer.afterSnapshotMessage(from, isComplete);
     },
 

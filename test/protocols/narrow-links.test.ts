@@ -55,8 +55,13 @@ describe.each([multipaxos, omnipaxos, raft])("$name", (protocol) => {
     expect(settledAfter).toBeGreaterThan(30 * second);
   });
 
+  test("a leader stays while its heartbeats queue behind its log", simulation, () => {
+    const { recorder } = run({ clientsPerSite: 15, requestTimeout: 60 * second, duration: 8 * second });
+    expect(recorder.counts.completed * value.length).toBeGreaterThan(0.7 * 8 * 250_000);
+  });
+
   test("queues of several seconds in both directions cost neither the leader nor the bandwidth", simulation, () => {
-    // Omni-Paxos replaces a leader whose replies are late, so its round must be longer than the queues.
+    // Acceptances queue behind forwarded commands here, so the round of Omni-Paxos must be longer than the queues.
     const options = protocol === omnipaxos ? { electionTimeout: "8000" } : {};
     const { recorder } = run({ clientsPerSite: 80, requestTimeout: 60 * second, options });
     expect(recorder.counts.completed * value.length).toBeGreaterThan(0.7 * 15 * 250_000);

@@ -1,5 +1,5 @@
 /** Ballot Leader Election (Figure 4), step by step. */
-import { ballotOf, commandIdOf, nextBallot, noBallot, noop, proposerOf } from "paxbench";
+import { ballotOf, nextBallot, noBallot, proposerOf } from "paxbench";
 import { describe, expect, test } from "vitest";
 import {
   all,
@@ -20,6 +20,16 @@ import {
 
 const leadersOf = (cluster: ReturnType<typeof newCluster>) =>
   cluster.incarnations.map((_, replica) => statusOf(cluster, replica)["leader"]);
+
+/** Ends a round everywhere, with a command from the leader. Heartbeats to and from the leader come too late. */
+const busyRound = (cluster, links = all) => {
+  for (const replica of cluster.incarnations.keys()) cluster.fire(replica, "round");
+  cluster.drop({ to: 0, type: "heartbeat" });
+  cluster.request(0, 1);
+  cluster.deliverAll({ type: "heartbeat" });
+  cluster.drop({ to: 0, type: "heartbeatReply" });
+  settle(cluster, links);
+};
 
 describe("Figure 4: a new cluster", () => {
   test("elects the initial leader, whose ballot is the highest, once all have replied", () => {
@@ -100,25 +110,28 @@ describe("Figure 4: rounds", () => {
     ]);
   });
 
-  test("accepts stand in for the leader's reply only from an AcceptSync of decided slots until a reply is in time", () => {
+  test("accepts and acceptances stand in for replies, so a leader stays while heartbeats queue behind its log", () => {
+    const cluster = startedCluster(5);
+    for (let i = 0; i < 5; i++) busyRound(cluster);
+    rounds(3, cluster);
+    expect(leadersOf(cluster)).toEqual([firstLeader, firstLeader, firstLeader, firstLeader, firstLeader]);
+  });
+
+  test("a leader that hears no quorum is replaced, although its accepts still arrive", () => {
     const cluster = startedCluster(3);
-    const { replica } = cluster.incarnations[2]!;
-    const command = { ...noop, id: commandIdOf(1, 0) };
-    let slot = 0;
-    /** Replica 2 gets an accept from the leader, but no reply. Returns whether it competes afterwards. */
-    const competes = (): boolean => {
-      for (const _ of [1, 2]) {
-        replica.onMessage(0, { type: "accept", ballot: firstLeader, slot: ++slot, command });
-        round(cluster, (from, to) => from !== 0 || to !== 2);
-      }
-      cluster.drop();
-      replica.onMessage(1, { type: "heartbeat", round: 0, configuration: 0 });
-      return cluster.inFlight[0]!.message.ballot > firstLeader;
-    };
-    replica.onMessage(0, { type: "acceptSync", ballot: firstLeader, from: 0, suffix: [command], decided: 1 });
-    expect(competes()).toBe(false);
-    rounds(2, cluster);
-    expect(competes()).toBe(true);
+    for (let i = 0; i < 5; i++) busyRound(cluster, (_, to) => to !== 0);
+    expect(ledBy(cluster, 2)).toEqual([nextBallot(firstLeader, 2)]);
+  });
+
+  test("the accepts of a leader that hears no quorum do not count towards the quorum of a follower", () => {
+    const cluster = startedCluster(5);
+    // Replica 1 reaches 2 and 4, and only it has a quorum. Replica 4 would win with the leader as its third server.
+    const star = without([2, 4], [1, 3], [2, 3], [3, 4]);
+    for (let i = 0; i < 6; i++) {
+      cluster.request(0, i);
+      round(cluster, (from, to) => to !== 0 && star(from, to));
+    }
+    expect([ledBy(cluster, 1), ledBy(cluster, 4)]).toEqual([[nextBallot(firstLeader, 1)], []]);
   });
 
   test("replies of an earlier round do not count", () => {
