@@ -23,7 +23,7 @@ run:
   conflict: 0
   warmup: 10s
   duration: 600s
-  set: { run.batch: 1, heartbeat: 60000, suspect: 600000, run.requestTimeout: 60000 }
+  set: { run.batch: 1, heartbeat: 60000, suspect: 600000 }
 series:
   - name: "Chain Replication"
     measure: { kind: throughput }
