@@ -45,3 +45,12 @@ it.each([
   const { findings } = await trace({ subject: await specOf(protocol, workload), seed: 0, limits: {}, kept: revised });
   expect(findings[0]?.detail.split(":")[0]).not.toBe(finding!.detail.split(":")[0]);
 });
+
+// Revision 8 changes only when clients repeat their requests, and where they send the next ones.
+it("a case with timeouts would leave its recording under revision 8", simulation, async () => {
+  const { protocol, workload, kept } = readCase(join(failures, "revision-7/fragile-narrow-48.json"));
+  assert("run" in kept);
+  const revised = { ...kept, run: { ...kept.run, revision: 8 } };
+  const replayed = await trace({ subject: await specOf(protocol, workload), seed: 0, limits: {}, kept: revised });
+  expect(divergenceOf(kept, replayed.kept)).toMatch(/^the requests differ/);
+});

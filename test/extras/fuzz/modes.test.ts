@@ -2,12 +2,13 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { caseText, readCase } from "../../../src/extras/fuzz/case-file.ts";
 import type { FaultKind, Protocol } from "../../../src/sdk/core/protocol.ts";
 import { parseOptions } from "../../../src/sdk/core/option.ts";
 import { createRandom } from "../../../src/sdk/core/random.ts";
 import { RecordedHistory } from "../../../src/check/recorded-history.ts";
+import { AdaptiveTimeout } from "../../../src/cluster/client/retries.ts";
 import { evenTopology } from "../../../src/cluster/network/topology.ts";
 import { caseOf, type FuzzCase } from "../../../src/extras/fuzz/case.ts";
 import { runCase, type Subject } from "../../../src/extras/fuzz/run-case.ts";
@@ -40,6 +41,16 @@ const subjectOf = async (name: string): Promise<Subject> => {
 const copied = <T>(value: T): T => JSON.parse(JSON.stringify(value)) as T;
 
 describe("time decides", () => {
+  test("slow replies lengthen the clients' timeout, although no case has CPU costs", simulation, async () => {
+    const subject = await subjectOf("raft");
+    const { mock, mockRestore } = vi.spyOn(AdaptiveTimeout.prototype, "remaining");
+    onTestFinished(mockRestore);
+    // Before the first reply, the timeout is always 8 s.
+    const isLengthened = ({ value }, call) => value > 0 && value + mock.calls[call][0] !== 8_000_000;
+    const reaches = (seed) => (runCase(subject, caseOf(seed, {}), {}), mock.results.some(isLengthened));
+    expect(seeds(12).some(reaches)).toBe(true);
+  });
+
   test.each(["raft", "epaxos"])(
     "a run is played again from what was kept of it, whatever is drawn anew (%s)",
     simulation,
