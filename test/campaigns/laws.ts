@@ -2,7 +2,7 @@
  * Draws simulated commands, and tries to refute the laws of src/DESIGN.md with each. It prints every violation with the
  * commands that show it, and exits with 1 if a law does not hold. A thousand commands take about fifteen minutes of one core.
  *
- *     node test/campaigns/laws.ts [--commands 1000] [--seed 1] [--law Order]
+ *     node test/campaigns/laws.ts [--commands 1000] [--seed 1] [--law Order …]
  */
 import { parseArgs } from "node:util";
 import { drawCommand } from "../laws/draw.ts";
@@ -14,12 +14,13 @@ const { values } = parseArgs({
   options: {
     commands: { type: "string", default: "1000" },
     seed: { type: "string", default: "1" },
-    law: { type: "string" },
+    law: { type: "string", multiple: true },
   },
 });
 
-const chosen = laws.filter(({ name }) => name === (values.law ?? name));
-if (chosen.length === 0) throw new Error(`--law ${values.law}: allowed: ${laws.map(({ name }) => name).join(", ")}`);
+const chosen = laws.filter(({ name }) => values.law?.includes(name) ?? true);
+if (chosen.length < (values.law?.length ?? 0))
+  throw new Error(`--law ${values.law.join(", ")}: allowed: ${laws.map(({ name }) => name).join(", ")}`);
 const counts = Object.fromEntries(
   chosen.map(({ name }) => [name, { refused: 0, vacuous: 0, tested: 0, comparisons: 0, violations: 0 }]),
 );
