@@ -10,13 +10,15 @@ export const plannedBytes = inputLimits.result / 2;
 
 /** Returns about how many bytes of a large `result.json` a run takes. */
 const bytesOfRun = (plan: Plan): number => {
-  const { sites, replicas, spares, duration, partitioning, topology, typed } = plan;
+  const { sites, replicas, spares, duration, partitioning, topology, scenario, typed } = plan;
   const groups = (partitioning?.splits.length ?? 0) + 1;
   const nodes = (replicas + spares) * (partitioning?.spread ? groups : 1);
   const timeline = 5 * (duration / timelineWindow);
   return (
     6000 +
     timeline +
+    // Each site has a count and a latency for each window.
+    (scenario ? 2 * timeline * sites.length : 0) +
     Math.max(sites.length, nodes / 2) * (typed.explain ? 3000 : 1200) +
     (partitioning ? groups * (600 + timeline) : 0) +
     (topology?.mbps ? 45 * nodes * replicas : 0)

@@ -8,6 +8,7 @@ import { contenders, hasStopped, medians, type Standing, toleratedBy, valueText 
 import type { Doubt } from "../findings/reasons.ts";
 import { keyOfMap, winnersOf } from "../findings/winners.ts";
 import { capitalized, phrase } from "../findings/words.ts";
+import { servedText } from "../series/served.ts";
 import { titleOf, withUnit } from "../series/sweep-points.ts";
 import { isBaseline } from "../verdict.ts";
 import { plainCell, plainColumn, type Table } from "./table.ts";
@@ -101,7 +102,7 @@ function curvesIn({ measure }: Metric, columns: readonly Standing[]) {
 
 function cellOf(measure: Metric["measure"], name: string, standing: Standing): string {
   const own = standing.point.entries.filter((one) => one.name === name);
-  if (own.some(hasStopped)) return "stopped";
+  if (own.some(hasStopped)) return servedText(own.flatMap(({ runs }) => runs));
   const [found] = contenders(measure, own);
   return found === undefined ? "–" : markOf(name, standing) + valueText(found);
 }

@@ -1,0 +1,29 @@
+/** Says how many sites a series served while a fault lasted. Answers, tables and figures share these words. */
+import type { RunResult } from "../../bench/result/result.ts";
+import { isStopped, servedIn, serviceIn } from "../../bench/result/served.ts";
+
+/** Returns "3", or "3 to 4" if the runs differ. */
+export function rangeText(counts: readonly number[]): string {
+  const [least, most] = [Math.min(...counts), Math.max(...counts)];
+  return least < most ? `${least} to ${most}` : `${most}`;
+}
+
+/**
+ * Returns "stopped", "stopped in 2 of 5 runs", "3 of 5 sites" or "3 to 4 of 5 sites", or "" if the runs cannot tell.
+ * They should have the same scenario.
+ */
+export function servedText(runs: readonly RunResult[], noun = " sites"): string {
+  const { length: stops } = runs.filter(isStopped);
+  if (stops > 0) return stops < runs.length ? `stopped in ${stops} of ${runs.length} runs` : "stopped";
+  const known = runs.filter((run) => serviceIn(run).size > 0);
+  if (known.length === 0) return "";
+  const sites = Math.max(...known.map((run) => serviceIn(run).size));
+  // A site that was idle in one of the runs was not refused anything.
+  const counts = known.map((run) => sites - serviceIn(run).size + servedIn(run).length);
+  return `${rangeText(counts)} of ${sites}${sites === 1 ? noun.replace(/s$/, "") : noun}`;
+}
+
+export const servedAll = (run: RunResult): boolean => servedIn(run).length === serviceIn(run).size;
+
+/** Returns `servedText` for a label, which needs it only if some site was not served. */
+export const lapseText = (runs: readonly RunResult[]): string => (runs.every(servedAll) ? "" : servedText(runs));
