@@ -74,8 +74,10 @@ export class ChainReplica implements Replica<Message, JournalRecord, Timer> {
     const { self } = this.#env;
     const { head } = this.#membership;
     if (head !== self && originOf(command.id) !== self) this.#effects.reject(command);
-    else if (!this.#canServe) this.#pending.add(command);
-    else if (head === self) this.#updates.take(command);
+    else if (!this.#canServe) {
+      if (head === self || this.#peers.reaches(head)) this.#effects.note("limit");
+      this.#pending.add(command);
+    } else if (head === self) this.#updates.take(command);
     else {
       this.#effects.forward(head, command);
       this.#flows[head]!.sent([command]);

@@ -10,7 +10,7 @@ import type { MessageOf, Output } from "./messages.ts";
 import type { Options } from "./options.ts";
 
 /** The limits on the updates that the head has in flight. Further ones wait. */
-const maxSent = 4096;
+const maxSent = 65_536;
 const maxSentBytes = 16 * mebibyte;
 
 export class Updates {

@@ -18,7 +18,7 @@ export default addLayer(base, {
   timers: ["overdue"],
   options: {
     witnessSlots: {
-      ...wholeNumber(4096, 0, 65_536, "requests that a witness can record; 0 turns the fast path off"),
+      ...wholeNumber(65_536, 0, 65_536, "requests that a witness can record; 0 turns the fast path off"),
       tries: [2],
     },
     overdue: milliseconds(

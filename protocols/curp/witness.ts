@@ -20,6 +20,8 @@ export class Witness {
   readonly #room = new WaitingRoom();
   readonly #conflicts = new Conflicts();
   #freeSlots: number;
+  /** A witness without slots is turned off, and has not met a limit. */
+  readonly #hasSlots: boolean;
   /** A drop needs to be durable only with the next record, which may conflict with it. */
   #dropped: number[] = [];
   readonly #env: Env;
@@ -27,12 +29,15 @@ export class Witness {
 
   constructor(env: Env, effects: Output, slots: number) {
     [this.#env, this.#effects, this.#freeSlots] = [env, effects, slots];
+    this.#hasSlots = slots > 0;
   }
 
   /** Records the request if it commutes with all recorded ones, and there is a slot. Returns null if it cannot even wait here. */
   receive(request: number, command: Command, executed: number): Pending | null {
     const pending = this.pending.get(request) ?? (this.#room.isFull ? null : this.#add(request, command));
+    if (pending === null && this.#hasSlots) this.#effects.note("limit");
     if (pending?.recordedAt !== null) return pending;
+    if (this.#freeSlots <= 0 && this.#hasSlots) this.#effects.note("limit");
     if (this.#freeSlots <= 0) this.#env.probe?.("witness is full");
     else if (!this.#conflicts.commutesWith(command)) this.#env.probe?.("witness has a conflict");
     else {

@@ -24,7 +24,7 @@ import { hasCommand, type Log } from "./log.ts";
 import type { JournalRecord, MessageOf, Output, RecordOf, Span } from "./messages.ts";
 
 /** The limit on open suggestions, and the initial limit on their bytes. Further commands wait. */
-const maxOpen = 4096;
+const maxOpen = 65_536;
 const firstBytesOpen = mebibyte / 4;
 
 interface Suggestion {
@@ -102,6 +102,7 @@ export class Owner {
   }
 
   onRequest(command: Command): void {
+    if (!this.#hasRoom) this.#effects.note("limit");
     if (this.#waiting.length === 0 && this.#hasRoom) this.#suggest(command);
     else this.#waiting.add(command);
   }

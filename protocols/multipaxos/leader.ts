@@ -31,7 +31,7 @@ import type { AcceptedSlot, Message, Output } from "./messages.ts";
 import type { Options } from "./options.ts";
 
 /** A leader has at most this many undecided slots, of about this many bytes. Further commands wait. */
-const maxInFlight = 4096;
+const maxInFlight = 65_536;
 const maxBytesInFlight = 16 * mebibyte;
 /** Accepts are sent again after at most this many election timeouts. */
 const maxBackoff = 8;
@@ -163,6 +163,10 @@ export class Leader {
   /** Whether a client's command may be proposed now. */
   get hasRoom(): boolean {
     return !this.#isClosed && this.#windowHasRoom;
+  }
+
+  get isFull(): boolean {
+    return !this.#windowHasRoom;
   }
 
   get #windowHasRoom(): boolean {

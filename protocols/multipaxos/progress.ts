@@ -14,8 +14,8 @@ import {
 } from "paxbench";
 import type { Log } from "./log.ts";
 
-/** A follower with this many unacknowledged accepts is sent no more. */
-const maxUnacknowledged = 16_384;
+/** A follower with this many unacknowledged accepts of decided slots is sent no more. */
+const maxUnacknowledged = 65_536;
 /**
  * This is the same limit in bytes. It counts only decided slots, because the leader's window bounds the undecided ones.
  */
@@ -86,16 +86,16 @@ export class ProgressTracker {
     for (let replica = 0; replica < this.#env.replicas; replica++) {
       const keepsUp =
         hasReplica(this.#recipients, replica) &&
-        (replica === this.#env.self || this.#keepsUp(this.#acknowledged[replica]!, slot));
+        (replica === this.#env.self || this.#keepsUp(this.#acknowledged[replica]!));
       this.#keepingUp = (keepsUp ? withReplica : withoutReplica)(this.#keepingUp, replica);
     }
   }
 
-  /** Undecided slots do not count towards the limit in bytes, because they may be waiting for this follower's vote. */
-  #keepsUp(acknowledged: number, slot: number): boolean {
+  /** Undecided slots do not count towards these limits, because they may be waiting for this follower's vote. */
+  #keepsUp(acknowledged: number): boolean {
     const { start, decided } = this.#log;
     return (
-      slot - acknowledged < maxUnacknowledged &&
+      decided - acknowledged < maxUnacknowledged &&
       this.#log.bytesBetween(Math.max(start, acknowledged), decided) < maxUnacknowledgedBytes
     );
   }

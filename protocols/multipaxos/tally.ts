@@ -3,7 +3,7 @@ import { noBallot, noReplicas, withReplica, type Ballot, type ReplicaId, type Re
 import type { Log } from "./log.ts";
 
 /** Votes are counted for at most this many slots. A replica that lags by more gets the decisions from the leader. */
-const maxSlots = 16_384;
+const maxSlots = 65_536;
 
 /** Counts the votes at a follower, when every acceptor sends its phase 2b message to every learner (§2.3). */
 export class Tally {

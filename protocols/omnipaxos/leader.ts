@@ -24,7 +24,7 @@ import type { LogFetch } from "./log-fetch.ts";
 import type { Message, MessageOf, Output } from "./messages.ts";
 
 /** A leader has at most this many undecided slots, of about this many bytes. Further commands wait. */
-const maxInFlight = 4096;
+const maxInFlight = 65_536;
 const maxBytesInFlight = 16 * mebibyte;
 /**
  * A follower with this many bytes in flight is left out until it has accepted them. It is more than
@@ -148,6 +148,10 @@ export class Leader {
     const state = this.#state;
     if (state.phase !== "accept" || this.#log.isStopped(this.#configuration.start)) return false;
     return this.#log.length - this.#log.decided < maxInFlight && state.bytesInFlight < maxBytesInFlight;
+  }
+
+  get isFull(): boolean {
+    return this.#state.phase === "accept" && !this.#log.isStopped(this.#configuration.start) && !this.hasRoom;
   }
 
   // --- Prepare phase. ---

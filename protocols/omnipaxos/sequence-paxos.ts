@@ -121,6 +121,10 @@ export class SequencePaxos {
     return this.#leader?.hasRoom ?? false;
   }
 
+  get isFull(): boolean {
+    return this.#leader?.isFull ?? false;
+  }
+
   /**
    * Upon recovery. The first start does the same, because it looks like a restart after a crash with an empty journal.
    */

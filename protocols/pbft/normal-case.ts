@@ -27,6 +27,7 @@ export class NormalCase {
   }
 
   onRequest(request: Request): void {
+    if (this.#state.isPrimary && !this.#hasRoom) this.#state.effects.note("limit");
     this.#requests.add(request);
     for (const offer of this.#offers.values()) this.#acceptIfAuthentic(offer);
     this.orderSoon(this.#state.env.turn);

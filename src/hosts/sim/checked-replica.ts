@@ -141,6 +141,7 @@ export abstract class CheckedReplica implements Observer {
   }
 
   noted(note: Note, value: number | undefined): void {
+    if (note === "limit") return;
     this.trace?.noted(this.#clock.now, this.lane, note, value ?? null);
     if (note === "leader") this.#coverage?.ifPrepared(this.group.id, "new leader between prepare and commit");
     if (note !== "leader" || value === undefined || this.isTraitor) return;

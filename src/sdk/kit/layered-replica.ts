@@ -131,6 +131,9 @@ export class LayeredReplica implements Replica<Tagged, Tagged, string> {
           get hasRoom() {
             return hasRoom();
           },
+          get isFull() {
+            return served.proposer()!.isFull === true;
+          },
           propose: (command) => this.#propose(command),
         };
         return () => (served.proposer() === null ? null : proposer);

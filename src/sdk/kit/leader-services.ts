@@ -63,6 +63,8 @@ export interface SnapshotLog extends CompactableLog {
 
 export interface Proposer {
   readonly hasRoom: boolean;
+  /** This is true if it has no room because of its bound on commands in flight. Commands that wait are then noted as `limit`. */
+  readonly isFull?: boolean;
   propose(command: Command): void;
 }
 
@@ -173,9 +175,14 @@ export class LeaderServices {
     const replica = this.#replica;
     const proposer = this.#proposer();
     if (!replica.isMember() || (proposer !== null && !this.#retention.makeRoom())) this.#effects.reject(command);
-    else if (!this.#canServe) this.#waiting.add(command);
+    else if (!this.#canServe) this.#queue(command, proposer);
     else if (proposer !== null) proposer.propose(this.#merger?.withWaiting(command) ?? command);
     else this.#effects.forward((this.#forwardedTo = replica.reachableLeader()!), command);
+  }
+
+  #queue(command: Command, proposer: Proposer | null): void {
+    if (proposer?.isFull === true) this.#effects.note("limit");
+    this.#waiting.add(command);
   }
 
   onRead(command: Command, path: ReadPath): void {

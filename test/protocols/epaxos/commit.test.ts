@@ -405,13 +405,13 @@ describe("§4.2 stability: an instance is committed once", () => {
   });
 });
 
-test("§4.9 old commands before new ones: with 4096 own instances in flight, further commands wait", () => {
+test("§4.9 old commands before new ones: with 16 MiB of own instances in flight, further commands wait", () => {
   const cluster = newCluster(3);
-  for (let i = 0; i < 4096; i++) cluster.request(0, i);
-  expect(messagesOf(cluster, "preAccept").length).toBe(4096);
+  for (let i = 0; i < 16; i++) cluster.request(0, i, { bytes: 2 ** 20 });
+  expect(messagesOf(cluster, "preAccept").length).toBe(16);
   cluster.request(0, key);
-  expect(messagesOf(cluster, "preAccept").length).toBe(4096);
+  expect(messagesOf(cluster, "preAccept").length).toBe(16);
   cluster.deliver({ type: "preAccept" });
   cluster.deliver({ type: "preAcceptOk" });
-  expect(messagesOf(cluster, "preAccept").at(-1)!.number).toBe(4097);
+  expect(messagesOf(cluster, "preAccept").at(-1)!.number).toBe(17);
 });

@@ -19,8 +19,8 @@ import {
 } from "./support.ts";
 import { simulation } from "../../support/kinds.ts";
 
-/** As in replica.ts. */
-const maxInFlight = 4096;
+/** The window of 16 MiB in leader.ts holds this many no-ops. */
+const maxInFlight = Math.ceil(2 ** 24 / 300);
 
 describe("a new leader proposes the command of the highest-numbered proposal that its majority accepted", () => {
   interface Case {

@@ -18,8 +18,8 @@ import {
 } from "./support.ts";
 import { simulation } from "../../support/kinds.ts";
 
-/** As in replica.ts. */
-const maxInFlight = 4096;
+/** The window of 16 MiB in leader.ts holds this many commands of `windowBytes`, each with 308 bytes of overhead. */
+const [maxInFlight, windowBytes] = [256, 2 ** 16 - 308];
 const maxPending = 65_536;
 
 const accept = (cluster: PaxosCluster, slot: number, ...replicas: number[]): void => {
@@ -37,7 +37,7 @@ const heartbeat = (cluster: PaxosCluster, after: number): void => {
 /** The leader has as many undecided slots as it may. */
 const full = (): PaxosCluster => {
   const cluster = clusterWithLeader(3);
-  for (let i = 0; i < maxInFlight; i++) cluster.request(0, i);
+  for (let i = 0; i < maxInFlight; i++) cluster.request(0, i, { bytes: windowBytes });
   return cluster;
 };
 
@@ -204,7 +204,7 @@ const answerHeartbeats = (cluster: PaxosCluster): void => {
 
 describe("a follower that takes nothing", () => {
   /** These repeat the limits in progress.ts. */
-  const [maxOnTheWay, lookEvery] = [16_384, 512];
+  const [maxOnTheWay, lookEvery] = [65_536, 512];
 
   test("is sent a limited number of accepts, and new ones once it replies", simulation, () => {
     const cluster = clusterWithLeader(3);
@@ -228,7 +228,7 @@ describe("a follower that takes nothing", () => {
 describe("the window", () => {
   test("holds a limited number of undecided slots; waiting commands enter as slots are decided, in order", () => {
     const cluster = full();
-    const waiting = [1, 2, 3].map((key) => nameOf(cluster.request(0, key)));
+    const waiting = [1, 2, 3].map((key) => nameOf(cluster.request(0, key, { bytes: windowBytes })));
     expect(messagesOf(cluster, "accept", 0, 1)).toHaveLength(maxInFlight);
     cluster.drop();
     accept(cluster, 0, 1);

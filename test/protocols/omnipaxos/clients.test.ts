@@ -67,14 +67,14 @@ test.each([
   },
 );
 
-test("a leader keeps 4096 commands in flight; more wait their turn", simulation, () => {
+test("a leader keeps 16 MiB of commands in flight; more wait their turn", simulation, () => {
   const cluster = startedCluster(3);
-  const commands = Array.from({ length: 4100 }, (_, key) => cluster.request(0, key));
-  expect(statusOf(cluster, 0)).toMatchObject({ log: 4096, pending: 4 });
+  const commands = Array.from({ length: 20 }, (_, key) => cluster.request(0, key, { bytes: 2 ** 20 }));
+  expect(statusOf(cluster, 0)).toMatchObject({ log: 16, pending: 4 });
   cluster.drop({ to: 2 });
   cluster.deliver({ to: 1, type: "accept" });
   cluster.deliver({ to: 0, type: "accepted" });
-  expect(statusOf(cluster, 0)).toMatchObject({ log: 4097, decided: 1, pending: 3 });
+  expect(statusOf(cluster, 0)).toMatchObject({ log: 17, decided: 1, pending: 3 });
   settle(cluster, without([0, 2]));
   expect(cluster.executed(1)).toEqual(commands.map(({ id }) => commandName(id)));
 });

@@ -353,24 +353,24 @@ describe("bounds", () => {
   });
 
   test(
-    "a leader without a majority keeps 4096 uncommitted entries, the next 65,536 commands wait, further ones are rejected",
+    "a leader without a majority keeps 16 MiB of uncommitted entries, the next 65,536 commands wait, further ones are rejected",
     simulation,
     () => {
       const cluster = clusterWithLeader(3);
-      for (let key = 0; key < 4096 + 65_536; key++) cluster.request(0, key);
+      for (let key = 0; key < 16 + 65_536; key++) cluster.request(0, key, { bytes: key < 16 ? 2 ** 20 : 0 });
       expect(cluster.incarnations[0]!.rejected).toEqual([]);
       const last = cluster.request(0, 0);
       expect(cluster.incarnations[0]!.rejected).toEqual([last]);
-      expect(cluster.incarnations[0]!.replica.status()).toMatchObject({ lastIndex: 4097 });
+      expect(cluster.incarnations[0]!.replica.status()).toMatchObject({ lastIndex: 17 });
     },
   );
 
   test("commands that waited for the leader's window follow when there is room", simulation, () => {
     const cluster = clusterWithLeader(3);
-    for (let key = 0; key < 4096 + 10; key++) cluster.request(0, key);
+    for (let key = 0; key < 16 + 10; key++) cluster.request(0, key, { bytes: 2 ** 20 });
     cluster.drop({ to: 2 });
     cluster.deliverAll();
-    expect(cluster.executed(1)).toHaveLength(4096 + 10);
+    expect(cluster.executed(1)).toHaveLength(16 + 10);
   });
 });
 

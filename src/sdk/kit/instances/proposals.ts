@@ -7,7 +7,7 @@ import type { InstanceLog } from "./log.ts";
 import type { JournalRecord, MessageOf, Vote } from "./messages.ts";
 
 /** The limits on the proposals in flight at one replica. Further commands wait. */
-export const maxInFlight = 4096;
+export const maxInFlight = 65_536;
 const maxBytesInFlight = 16 * mebibyte;
 
 /** The state of an instance that this replica leads or recovers, until it is committed. */
