@@ -67,9 +67,9 @@ export interface CardResult {
 
 /**
  * What bounded the throughput of a run. `latency` means that no resource was saturated, and `unknown` that more load may
- * add much or little.
+ * add much or little. `protocol` means that commands met one of the protocol's own bounds, although no resource was saturated.
  */
-export const limitKinds = ["generator", "replica", "disk", "network", "latency", "unknown"] as const;
+export const limitKinds = ["generator", "replica", "disk", "network", "protocol", "latency", "unknown"] as const;
 
 export interface Limit {
   readonly by: (typeof limitKinds)[number];

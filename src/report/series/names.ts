@@ -38,6 +38,7 @@ export const limitNames: Readonly<Record<Limit["by"] | "syncs", string>> = {
   disk: "limited by the disk",
   syncs: "waiting for the disk's syncs, which more clients would share",
   network: "limited by the network's bandwidth",
+  protocol: "limited by the protocol's bound on commands in flight",
   latency: "not saturated",
   unknown: "no clear bottleneck",
 };
