@@ -8,10 +8,16 @@ import type { RunResult, SiteResult } from "./result.ts";
  * Says of each site with clients whether they got replies in the second half of every fault. It leaves out a site that sent
  * no request then, and all sites if the faults ended before any could be served, because that was too short for a failover.
  */
-export function serviceIn(run: RunResult): Map<SiteResult, boolean> {
+export const serviceIn = (run: RunResult): ReadonlyMap<SiteResult, boolean> =>
+  run.faults ? services.getOrInsertComputed(run, findService) : new Map();
+
+/** A report asks for each run many times. */
+const services = new WeakMap<RunResult, Map<SiteResult, boolean>>();
+
+function findService(run: RunResult): Map<SiteResult, boolean> {
   const withClients = clientSitesIn(run);
-  const sites = run.faults ? run.sites.filter(({ site }) => withClients.includes(site)) : [];
-  const outage = sites.length > 0 ? outageIn(run) : null;
+  const sites = run.sites.filter(({ site }) => withClients.includes(site));
+  const outage = outageIn(run);
   if (outage !== null && !outage.isPartial) return new Map(sites.map((site) => [site, false]));
   const unserved = unservedSites(run).map(({ site }) => site);
   const faults = faultSpansOf(run);
@@ -31,7 +37,13 @@ export const servedIn = (run: RunResult): SiteResult[] =>
   Array.from(serviceIn(run)).flatMap(([site, isServed]) => (isServed ? site : []));
 
 /** Returns true if a fault left all sites unserved. */
-export const isStopped = (run: RunResult): boolean => outageIn(run) !== null && servedIn(run).length === 0;
+export const isStopped = (run: RunResult): boolean => servedShareOf(run) === 0;
+
+/** This is 1 if the run cannot tell. */
+export const servedShareOf = (run: RunResult): number =>
+  serviceIn(run).size === 0 ? 1 : servedIn(run).length / serviceIn(run).size;
+
+export const servedAll = (run: RunResult): boolean => servedShareOf(run) === 1;
 
 export function withServed(run: RunResult): SiteResult[] {
   const service = serviceIn(run);

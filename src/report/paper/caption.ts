@@ -1,4 +1,5 @@
 /** Writes the captions of a paper. They are short, and comments in their files have everything else. */
+import { harnessOptionOf } from "../../bench/result/harness-option.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import { capitalized, sentenceOf } from "../findings/words.ts";
 import { distinct } from "../../sdk/core/lists.ts";
@@ -18,6 +19,10 @@ export function inBrief(setting: Setting): string[] {
   const doubts = doubtsIn(setting, notes);
   return [
     capitalized(mainPhrases(setting.runs).join("; ")),
+    // This decides who is served during a fault. A sweep that varies it names it in its figures.
+    ...(setting.runs.every((run) => harnessOptionOf(run, "ask") === "own")
+      ? ["Each client stays with its own replica (ask=own)"]
+      : []),
     ...notesAt(notes, "assumption").map(({ text }) => sentenceOf(text)),
     ...(doubts.length > 0 ? [`Warning: ${doubts.join("; ")}`] : []),
     ...series.flatMap(({ name, runs }) => failures(name, runs)),

@@ -10,7 +10,9 @@ import { type Setting, suffix, withSpokenNames } from "../series/setting.ts";
 import { panelName, panelsOf, seriesOf, sweepPoints, titleOf, valuesOf, valueText } from "../series/sweep-points.ts";
 import { withAnswersOnly } from "../../bench/result/metric.ts";
 import { panelOf } from "../series/families.ts";
-import { medianCell, nameCell, plainCell, plainColumn, type Table } from "../tables/table.ts";
+import type { RunResult } from "../../bench/result/result.ts";
+import { withSitesServed } from "../series/served.ts";
+import { type Cell, medianCell, nameCell, plainCell, plainColumn, type Table } from "../tables/table.ts";
 
 const mostRows = 30;
 
@@ -34,9 +36,14 @@ function mainTable(measures: readonly Measure[], setting: Setting): Compact {
     columns: ["protocol", ...measures.map(headingOf)].map(plainColumn),
     rows: setting.series.map(({ label, runs }) => {
       const results = runs.map(({ result }) => result);
-      return [nameCell(label, ...results), ...measures.map(({ of }) => medianCell(results, of))];
+      return [nameCell(label, ...results), ...measures.map(({ of }) => valueCell(results, of))];
     }),
   };
+}
+
+function valueCell(runs: readonly RunResult[], of: Measure["of"]): Cell {
+  const cell = medianCell(runs, of);
+  return { ...cell, text: withSitesServed(cell.text, runs) };
 }
 
 const headingOf = ({ name, axis, unit, pooled: isPooled }: Measure): string =>
@@ -53,7 +60,7 @@ function sweptTables(measure: Measure, key: string, setting: Setting): Compact[]
     ...series.map(({ label, runs }) => {
       const own = runs.filter((run) => panelName(panelOf(run, key, setting)) === panel).map(({ result }) => result);
       const byValue = Map.groupBy(own, ({ varied }) => varied![key]);
-      return [nameCell(label), ...xs.map((x) => medianCell(byValue.get(x) ?? [], measure.of))];
+      return [nameCell(label), ...xs.map((x) => valueCell(byValue.get(x) ?? [], measure.of))];
     }),
   ];
   const together = Math.max(1, Math.floor(mostRows / (series.length + 1)));

@@ -1,5 +1,4 @@
 /** Selects the runs of a setting that its figures show. */
-import { outageIn } from "../../bench/result/outage.ts";
 import { accidentsText, hadAccident, shownRepeats } from "../../bench/result/accidents.ts";
 import { accidentNotes } from "../../bench/result/caveats.ts";
 import { withRuns } from "./excerpt.ts";
@@ -8,6 +7,7 @@ import { isUnanswered, type Measure } from "./measures.ts";
 import { settingsNamed } from "./spoken.ts";
 import { distinct } from "../../sdk/core/lists.ts";
 import { without } from "./families.ts";
+import { lapseText } from "./served.ts";
 import type { Setting } from "./setting.ts";
 import { repeatsOf } from "./source.ts";
 
@@ -47,9 +47,8 @@ export function plotted(setting: Setting): Setting | null {
 /** A curve or a bar of the requests that were answered cannot show that its series stopped serving, so its label says so. */
 export function withStopsNamed(setting: Setting): Setting {
   const series = setting.series.map((one) => {
-    const stops = one.runs.filter(({ result }) => outageIn(result)).length;
-    const remark = stops < one.runs.length ? `stopped in ${stops} of ${one.runs.length} runs` : "stopped";
-    return stops === 0 ? one : { ...one, label: `${one.label} (${remark})` };
+    const lapse = lapseText(one.runs.map(({ result }) => result));
+    return lapse === "" ? one : { ...one, label: `${one.label} (${lapse})` };
   });
   return { ...setting, series };
 }

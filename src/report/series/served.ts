@@ -1,15 +1,10 @@
 /** Says how many sites a series served while a fault lasted. Answers, tables and figures share these words. */
 import type { RunResult } from "../../bench/result/result.ts";
-import { isStopped, servedIn, serviceIn } from "../../bench/result/served.ts";
-
-/** Returns "3", or "3 to 4" if the runs differ. */
-export function rangeText(counts: readonly number[]): string {
-  const [least, most] = [Math.min(...counts), Math.max(...counts)];
-  return least < most ? `${least} to ${most}` : `${most}`;
-}
+import { isStopped, servedAll, servedIn, serviceIn } from "../../bench/result/served.ts";
+import { rangeText } from "../../sdk/core/lists.ts";
 
 /**
- * Returns "stopped", "stopped in 2 of 5 runs", "3 of 5 sites" or "3 to 4 of 5 sites", or "" if the runs cannot tell.
+ * Returns "stopped", "stopped in 2 of 5 runs", "3 of 5 sites" or "3 or 4 of 5 sites", or "" if the runs cannot tell.
  * They should have the same scenario.
  */
 export function servedText(runs: readonly RunResult[], noun = " sites"): string {
@@ -23,7 +18,9 @@ export function servedText(runs: readonly RunResult[], noun = " sites"): string 
   return `${rangeText(counts)} of ${sites}${sites === 1 ? noun.replace(/s$/, "") : noun}`;
 }
 
-export const servedAll = (run: RunResult): boolean => servedIn(run).length === serviceIn(run).size;
-
 /** Returns `servedText` for a label, which needs it only if some site was not served. */
 export const lapseText = (runs: readonly RunResult[]): string => (runs.every(servedAll) ? "" : servedText(runs));
+
+/** Returns a cell that cannot pass for a value of all sites: "stopped", or "40.1 (3 of 5 sites)". */
+export const withSitesServed = (value: string, runs: readonly RunResult[]): string =>
+  runs.some(isStopped) ? servedText(runs) : runs.every(servedAll) ? value : `${value} (${servedText(runs)})`;

@@ -1,15 +1,16 @@
 /** Says what the longest wait leaves out, and what it includes. Answers, tables and figures share these sentences. */
 import { cutOffIn, waitedSitesIn } from "../../bench/result/metric.ts";
 import { outageIn } from "../../bench/result/outage.ts";
-import type { RunResult } from "../../bench/result/result.ts";
-import { plural } from "../../sdk/core/lists.ts";
+import type { RunResult, SiteResult } from "../../bench/result/result.ts";
+import { rangeText } from "../../sdk/core/lists.ts";
 import { duration } from "../text.ts";
 
-/** Returns "2 sites" or "1 to 2 sites", or "" if none of the runs has cut one off. */
+export const cutOffSitesIn = ({ sites }: RunResult): SiteResult[] => sites.filter(({ cutOff }) => cutOff);
+
+/** Returns "2 sites" or "1 or 2 sites", or "" if the runs have cut off no site but the target of the fault. */
 export function cutOffText(runs: readonly RunResult[]): string {
-  const counts = runs.map(cutOffIn);
-  const [least, most] = [Math.min(...counts), Math.max(0, ...counts)];
-  return most === 0 ? "" : (least < most ? `${least} to ` : "") + plural(most, "site");
+  const counts = rangeText(runs.map((run) => cutOffSitesIn(run).length));
+  return runs.some(cutOffIn) ? `${counts} ${counts === "1" ? "site" : "sites"}` : "";
 }
 
 /** Returns whether a client's repeat after a timeout has ended the longest wait of a run that went on serving. */

@@ -1,5 +1,7 @@
 /** The tables of an answer: one metric for each series and point, or the winners of each point. */
 import { isStall } from "../../bench/result/metric.ts";
+import { servedShareOf } from "../../bench/result/served.ts";
+import { mean } from "../../sdk/core/lists.ts";
 import { captionOfMarks, keyOfMarks, markOf, marks } from "../findings/marks.ts";
 import { type Metric, nounInTable } from "../findings/metrics.ts";
 import { captionOfWaits } from "../findings/outages.ts";
@@ -8,7 +10,7 @@ import { contenders, hasStopped, medians, type Standing, toleratedBy, valueText 
 import type { Doubt } from "../findings/reasons.ts";
 import { keyOfMap, winnersOf } from "../findings/winners.ts";
 import { capitalized, phrase } from "../findings/words.ts";
-import { servedText } from "../series/served.ts";
+import { servedText, withSitesServed } from "../series/served.ts";
 import { titleOf, withUnit } from "../series/sweep-points.ts";
 import { isBaseline } from "../verdict.ts";
 import { plainCell, plainColumn, type Table } from "./table.ts";
@@ -40,7 +42,7 @@ export const gridOf = ({
   ...(words && { words }),
 });
 
-const headingOf = (point: Point): string => withUnit(point.key!, shownValue(point), runsAt([point]));
+export const headingOf = (point: Point): string => withUnit(point.key!, shownValue(point), runsAt([point]));
 
 /** `ranked` are the points of one panel. The sentences have `said` some reasons for naming no winner. */
 export function answerTable(
@@ -76,15 +78,18 @@ export function answerTable(
   };
 }
 
-/** Series with the same cells and the same tolerance are one curve. The best on average comes first, but settings keep their order. */
+/** Series with the same cells and the same tolerance are one curve. Those that served the most sites come first, and then the best on average, but settings keep their order. */
 function curvesIn({ measure }: Metric, columns: readonly Standing[]) {
   const rows = seriesAt(columns.map(({ point }) => point)).map(([name, all]) => {
     const logs = medians(contenders(measure, all)).map((value) => Math.log(value || 1e-9));
-    const mean = (logs.reduce((sum, log) => sum + log, 0) / logs.length) * (measure.better === "less" ? 1 : -1);
+    const average = mean(logs) * (measure.better === "less" ? 1 : -1);
     return {
       name,
       cells: columns.map((column) => cellOf(measure, name, column)),
-      order: [all.filter(hasStopped).length, Number.isNaN(mean) ? Infinity : mean] as const,
+      order: [
+        mean(all.flatMap(({ runs }) => runs.map((run) => 1 - servedShareOf(run)))),
+        Number.isNaN(average) ? Infinity : average,
+      ] as const,
       tolerated: toleratedBy(all[0]!),
       isBaseline: all[0]!.runs.some(isBaseline),
     };
@@ -102,9 +107,10 @@ function curvesIn({ measure }: Metric, columns: readonly Standing[]) {
 
 function cellOf(measure: Metric["measure"], name: string, standing: Standing): string {
   const own = standing.point.entries.filter((one) => one.name === name);
-  if (own.some(hasStopped)) return servedText(own.flatMap(({ runs }) => runs));
+  const runs = own.flatMap((one) => one.runs);
+  if (own.some(hasStopped)) return servedText(runs);
   const [found] = contenders(measure, own);
-  return found === undefined ? "–" : markOf(name, standing) + valueText(found);
+  return found === undefined ? "–" : withSitesServed(markOf(name, standing) + valueText(found), runs);
 }
 
 /** The map has a row for each panel, and a column for each value of the key. */
