@@ -142,11 +142,10 @@ describe("the sentences", () => {
 describe("what matters most comes first", () => {
   test("one run shows that a protocol stopped serving, and it has no value that could win", () => {
     const result = resultOf(run(0, stopped), run(1, crashed));
-    const [[alert], [sentence]] = [alertsIn(answerOf(result)), said(result)];
-    expectTexts([alert, sentence], / 4 s.*Protocol A/, /Protocol B.* 1\sms/);
-    for (const text of outputsOf(result)) expectInOrder(text, alert, sentence);
-    expect(answerOfRun(answersOf(result))[0]).toBe(`! ${alert}`);
-    expect(answerOf(result).parts[0].table.cells.at(-1)).toEqual(["Protocol A", "stopped"]);
+    const [served, waits] = answerOf(result).parts.map(({ table }) => table);
+    expectTexts(said(result), /Protocol B.* 1\sms/);
+    for (const text of outputsOf(result)) expectInOrder(text, served.title, waits.title);
+    for (const { cells } of [served, waits]) expect(cells.at(-1)).toEqual(["Protocol A", "stopped"]);
     expect(said(result).join()).not.toContain("Protocol A");
   });
 

@@ -66,12 +66,13 @@ test("the answer, its caption and its figure count the sites, name the timeout, 
   const runs = [...runsOf(0, 900, 2), ...runsOf(1, 1500, 0), ...runsOf(2, 3000, 0, { maxIncludesTimeout: true })];
   const result = decidedBy("longestWait", runs);
   const [answer] = answersOf(result);
-  const { cells, caption } = answer.parts[0].table;
+  const { cells, caption } = answer.parts[1].table;
   expect(cells.slice(1).map(([, cell]) => cell)).toEqual(["†902", "*1,502", "3,002"]);
   const figure = JSON.stringify(figuresOf(sourceOf(result))[0]);
   expect(figure).toContain("(2 sites cut off)");
+  expect(answer.parts[0].table.cells[1]).toEqual([cells[1][0], "5 of 5", "Virginia, Oregon"]);
+  for (const text of [caption.join(" "), figure]) expect(text).toContain(`2 sites for ${cells[1][0]}.`);
   for (const text of [alertsIn(answer).join(" "), caption.join(" "), figure]) {
-    expect(text).toContain(`2 sites for ${cells[1][0]}.`);
     expect(text).toMatch(new RegExp(`clients' timeout of at least 2 s[^.]*: ${cells[3][0]}\\.`));
   }
 });

@@ -1,4 +1,6 @@
 /** Says how many sites a series served while a fault lasted. Answers, tables and figures share these words. */
+import { isDegraded } from "../../bench/result/degraded.ts";
+import { faultSpansOf } from "../../bench/result/outage.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import { isStopped, servedAll, servedIn, serviceIn } from "../../bench/result/served.ts";
 import { rangeText } from "../../sdk/core/lists.ts";
@@ -24,3 +26,7 @@ export const lapseText = (runs: readonly RunResult[]): string => (runs.every(ser
 /** Returns a cell that cannot pass for a value of all sites: "stopped", or "40.1 (3 of 5 sites)". */
 export const withSitesServed = (value: string, runs: readonly RunResult[]): string =>
   runs.some(isStopped) ? servedText(runs) : runs.every(servedAll) ? value : `${value} (${servedText(runs)})`;
+
+/** Returns whether an answer says whom a run served. Replicas that are down from the start are a condition of the run, and its usual figures cover all that follows. */
+export const hasService = (run: RunResult): boolean =>
+  serviceIn(run).size > 0 && (!servedAll(run) || (faultSpansOf(run).length > 0 && !isDegraded(run)));

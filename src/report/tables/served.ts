@@ -1,25 +1,20 @@
 /** The tables of an answer that say whom each series served during a fault, and how fast once it had recovered. */
 import { shownRepeats } from "../../bench/result/accidents.ts";
-import { isDegraded } from "../../bench/result/degraded.ts";
 import { median } from "../../bench/result/interval.ts";
-import { faultSpansOf, outageIn, unservedSites } from "../../bench/result/outage.ts";
+import { outageIn, unservedSites } from "../../bench/result/outage.ts";
 import type { RunResult, SiteResult } from "../../bench/result/result.ts";
 import { isStopped, recoveredLatencyOf, servedAll, servedShareOf, serviceIn } from "../../bench/result/served.ts";
 import { distinct, mean, rangeText } from "../../sdk/core/lists.ts";
 import { affected, type Point, runsAt, seriesAt, withPanels } from "../findings/points.ts";
 import { formatOf, phrase } from "../findings/words.ts";
 import { meanMeasure } from "../series/measures.ts";
-import { servedText, withSitesServed } from "../series/served.ts";
+import { hasService, servedText, withSitesServed } from "../series/served.ts";
 import { titleOf } from "../series/sweep-points.ts";
 import { cutOffSitesIn } from "../series/waits.ts";
 import { duration } from "../text.ts";
 import { type AnswerTable, headingOf } from "./answer.ts";
 
 type Runs = readonly RunResult[];
-
-/** Replicas that are down from the start are a condition of the run, and its usual figures cover all that follows. */
-const hasService = (run: RunResult): boolean =>
-  serviceIn(run).size > 0 && (!servedAll(run) || (faultSpansOf(run).length > 0 && !isDegraded(run)));
 
 const unservedIn = (run: RunResult): SiteResult[] => run.sites.filter((site) => serviceIn(run).get(site) === false);
 

@@ -1,0 +1,167 @@
+import { expect, test } from "vitest";
+import { answerFieldsOf } from "../../src/bench/result/answer-fields.ts";
+import { longestWait } from "../../src/bench/result/metric.ts";
+import { recoveredLatencyOf } from "../../src/bench/result/served.ts";
+import { stallsAt } from "../../src/bench/run/site-service.ts";
+import { Recorder } from "../../src/cluster/measure/recorder.ts";
+import { overallTables } from "../../src/report/page/page.ts";
+import { inBrief } from "../../src/report/paper/caption.ts";
+import { compactTables } from "../../src/report/paper/compact-tables.ts";
+import { answerScreen, answersOf, servedOfRun } from "../../src/report/terminal/answer.ts";
+import { briefSummary } from "../../src/report/terminal/brief.ts";
+import { decidedBy, isDoubt, resultOf, run, sectionsOf, sourceOf } from "./fixture.ts";
+
+const events = [{ atMs: 2000, fault: { type: "cut", from: 0, to: 1 } }];
+const windows = (before, after) => Array(100).fill(before).fill(after, 20);
+
+/** The first `unserved` sites get no reply from 2 s to the end, and the others get theirs in `ms`, instead of 10 ms. */
+function runWith(protocol, unserved, { cutOff = unserved, ms = 50, wait = 900, ...rest } = {}) {
+  const usual = run(protocol, {
+    scenario: "ring",
+    options: { ask: "own" },
+    leaders: [{ atMs: 0, replica: 0, site: "Virginia" }],
+    faults: { events, injected: { only: 1 }, excluded: {}, recoveredAfterMs: 300 },
+    failureDetection: { replicas: "none", clientTimeoutMs: 2000 },
+    timeline: { windowMs: 100, completed: windows(10, 2 * (5 - unserved)) },
+    ...rest,
+  });
+  const sites = usual.sites.map((one, index) => {
+    const isServed = index >= unserved;
+    return {
+      ...one,
+      latencyMs: { ...one.latencyMs, response: { ...one.latencyMs.response, max: isServed ? wait : 8300 } },
+      healthy: true,
+      cutOff: index < cutOff && unserved < 5,
+      stalls: isServed ? [] : [{ fromMs: 2000, toMs: 10_000 }],
+      timeline: { windowMs: 100, completed: windows(2, isServed ? 2 : 0), meanMs: windows(10, isServed ? ms : null) },
+    };
+  });
+  return { ...usual, sites, longestWaitMs: longestWait.of({ ...usual, sites }) };
+}
+
+const runs = [runWith(0, 5), runWith(1, 2, { ms: 20, wait: 100 }), runWith(2, 0, { cutOff: 2 })];
+const sweep = decidedBy(
+  "longestWait",
+  ["ring", "star"].flatMap((scenario) =>
+    (scenario === "ring" ? runs : [0, 1, 2].map((id) => runWith(id, 0))).map((one) => ({
+      ...one,
+      scenario,
+      varied: { scenario },
+    })),
+  ),
+);
+const rowsOf = ({ table }) => table.cells.slice(1).map((row) => row.join(" | "));
+const textsOf = ({ rows }) => rows.map((row) => row.map(({ text }) => text));
+
+test("only a run that served no site has stopped", () =>
+  expect([...runs, runWith(0, 4, { cutOff: 0 })].map((one) => answerFieldsOf(one).stopped)).toEqual([
+    true,
+    false,
+    false,
+    false,
+  ]));
+
+test("a run names the sites before its figures, and no warning repeats them", () => {
+  const answers = answersOf(resultOf(...runs));
+  expect(rowsOf(answers[0].parts[0])).toEqual([
+    "Protocol C | 5 of 5 | none | Virginia, Oregon | 50",
+    "Protocol B | 3 of 5 | Virginia, Oregon | Virginia, Oregon | 20",
+    "Protocol A | stopped | all | – | –",
+  ]);
+  expect(answers[0].notes.filter(isDoubt)).toEqual([]);
+  expect(briefSummary(runs, [], servedOfRun(answers))).toMatch(/3 of 5[^]*ops\/s.*longest wait[^]* stopped\n/);
+});
+
+test("a sweep counts the sites first, and a short wait or latency at few sites says so, and does not win", () => {
+  const [served, waits, recovered] = answersOf(sweep)[0].parts.map(rowsOf);
+  expect(served).toEqual([
+    "Protocol C | 5 of 5 (2) | 5 of 5 (0)",
+    "Protocol B | 3 of 5 (2) | 5 of 5 (0)",
+    "Protocol A | stopped | 5 of 5 (0)",
+  ]);
+  expect(waits[1]).toMatch(/^Protocol B \| †?100 \(3 of 5 sites\)/);
+  expect(recovered).toEqual([
+    "Protocol C | 50 | 50",
+    "Protocol B | 20 (3 of 5 sites) | 50",
+    "Protocol A | stopped | 50",
+  ]);
+  expect(answerScreen(sweep)).toMatch(/Sites served[^]*Longest wait[^]*Only Protocol C served all sites/);
+});
+
+test.each([
+  [[0, 0], "Each protocol served all sites."],
+  [[2, 4], "Protocol A served the most sites."],
+  [[2, 2], "No protocol served all sites."],
+  [[5, 5], "No protocol went on serving."],
+])("with %j sites unserved, the answer begins with: %s", (counts, text) => {
+  const [{ parts }] = answersOf(resultOf(...counts.map((count, id) => runWith(id, count))));
+  expect(parts[1].sentences[0].text).toBe(text);
+});
+
+test("an older result counts its sites, and claims nothing about those cut off or about latency", () => {
+  const older = runs.map((one) => ({
+    ...one,
+    sites: one.sites.map((site) => ({ ...site, timeline: undefined, cutOff: undefined })),
+  }));
+  expect(rowsOf(answersOf(resultOf(...older))[0].parts[0])).toEqual([
+    "Protocol C | 5 of 5 | none",
+    "Protocol B | 3 of 5 | Virginia, Oregon",
+    "Protocol A | stopped | all",
+  ]);
+});
+
+test("the latency after recovery leaves out the replies that end a late outage", () => {
+  const one = runWith(0, 0);
+  const sites = one.sites.map(({ timeline, ...site }) => ({
+    ...site,
+    stalls: [{ fromMs: 2000, toMs: 7050 }],
+    timeline: {
+      ...timeline,
+      completed: timeline.completed.fill(0, 20, 70),
+      meanMs: timeline.meanMs.with(70, 600).with(71, 3000),
+    },
+  }));
+  expect(recoveredLatencyOf({ ...one, sites })).toBe(50);
+});
+
+test("the other tables agree with the answer, and all have rows", () => {
+  const [{ tables, setting }] = sectionsOf(sourceOf(sweep));
+  const overall = overallTables([sourceOf(sweep)]);
+  const named = (name) => textsOf(overall.find((table) => table.name === name));
+  const names = [
+    "Protocol A (stopped)",
+    "Protocol B (3 of 5 sites)",
+    "Protocol C",
+    "Protocol A",
+    "Protocol B",
+    "Protocol C",
+  ];
+  expect(textsOf(tables[0]).map((row) => row[1])).toEqual(names);
+  expect(named("faults").map(([name]) => name)).toEqual(names);
+  expect(named("faults")[0].slice(-4)).toEqual(["1 × cut of several links", "–", expect.any(String), "–"]);
+  expect(named("leaders").map(([name]) => name)).toEqual([names[0]]);
+  expect([...tables, ...overall].filter(({ rows }) => rows.length === 0)).toEqual([]);
+  for (const table of compactTables(setting, "scenario"))
+    expect(
+      textsOf(table)
+        .slice(0, 2)
+        .map((row) => row[1]),
+    ).toEqual(["stopped", expect.stringContaining("(3 of 5 sites)")]);
+  expect(inBrief(setting).join()).toContain("ask=own");
+});
+
+test("a site has not stalled while another load generator got its replies", () => {
+  const recorder = new Recorder();
+  for (const times of [
+    [100_000, 3_000_000],
+    [150_000, 1_250_000, 3_000_000],
+  ]) {
+    const generator = new Recorder();
+    generator.siteTimelines = new Map();
+    generator.open(0);
+    for (const now of times) generator.completed(0, 1000, false, now);
+    recorder.add(generator);
+  }
+  const lengths = stallsAt(0, { recorder, measured: 3_000_000 }).map(({ fromMs, toMs }) => toMs - fromMs);
+  expect(Math.max(...lengths)).toBe(1750);
+});
