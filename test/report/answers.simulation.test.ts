@@ -9,7 +9,7 @@ import { gunzipSync } from "node:zlib";
 import { expect, test } from "vitest";
 import { readResult } from "../../src/bench/read-result.ts";
 import { rowsOf } from "../../src/report/page/section.ts";
-import { answerOfRun, answerScreen, answersOf } from "../../src/report/terminal/answer.ts";
+import { answerOfRun, answerScreen, answersOf, servedOfRun } from "../../src/report/terminal/answer.ts";
 import { briefSummary } from "../../src/report/terminal/brief.ts";
 import { saved } from "../support/saved.ts";
 import { sectionsOf, sourceOf } from "./fixture.ts";
@@ -19,7 +19,9 @@ const names = readdirSync(stored).flatMap((file) => /^(.*)\.json\.gz$/.exec(file
 
 test.each(names)("the answer of %s is the recorded one", async (name) => {
   const result = readResult(saved(gunzipSync(readFileSync(join(stored, `${name}.json.gz`)))), ".");
-  const screen = result.sweep ? answerScreen(result) : briefSummary(result.runs, answerOfRun(answersOf(result)));
+  const screen = result.sweep
+    ? answerScreen(result)
+    : briefSummary(result.runs, answerOfRun(answersOf(result)), servedOfRun(answersOf(result)));
   const figures = sectionsOf(sourceOf(result))
     .flatMap(rowsOf)
     .map((row) => `  ${row.map((figure) => figure.name).join("  ")}\n`);

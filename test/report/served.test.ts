@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { answerFieldsOf } from "../../src/bench/result/answer-fields.ts";
+import { flawBeside, sampleOf } from "../../src/bench/result/lead.ts";
 import { longestWait } from "../../src/bench/result/metric.ts";
 import { recoveredLatencyOf } from "../../src/bench/result/served.ts";
 import { stallsAt } from "../../src/bench/run/site-service.ts";
@@ -80,6 +81,8 @@ test("a sweep counts the sites first, and a short wait or latency at few sites s
     "Protocol A | stopped | 5 of 5 (0)",
   ]);
   expect(waits[1]).toMatch(/^Protocol B \| †?100 \(3 of 5 sites\)/);
+  const [few, all] = [runs[1], runs[2]].map((one) => sampleOf(longestWait, [one]));
+  expect([flawBeside(few, [all]), flawBeside(all, [few])]).toEqual(["cutOff", null]);
   expect(recovered).toEqual([
     "Protocol C | 50 | 50",
     "Protocol B | 20 (3 of 5 sites) | 50",

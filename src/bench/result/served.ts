@@ -36,6 +36,9 @@ function findService(run: RunResult): Map<SiteResult, boolean> {
 export const servedIn = (run: RunResult): SiteResult[] =>
   Array.from(serviceIn(run)).flatMap(([site, isServed]) => (isServed ? site : []));
 
+export const unservedIn = (run: RunResult): SiteResult[] =>
+  run.sites.filter((site) => serviceIn(run).get(site) === false);
+
 /** Returns true if a fault left all sites unserved. */
 export const isStopped = (run: RunResult): boolean => servedShareOf(run) === 0;
 

@@ -3,7 +3,7 @@ import { shownRepeats } from "../../bench/result/accidents.ts";
 import { median } from "../../bench/result/interval.ts";
 import { outageIn, unservedSites } from "../../bench/result/outage.ts";
 import type { RunResult, SiteResult } from "../../bench/result/result.ts";
-import { isStopped, recoveredLatencyOf, servedAll, servedShareOf, serviceIn } from "../../bench/result/served.ts";
+import { isStopped, recoveredLatencyOf, servedAll, servedShareOf, unservedIn } from "../../bench/result/served.ts";
 import { distinct, mean, rangeText } from "../../sdk/core/lists.ts";
 import { affected, type Point, runsAt, seriesAt, withPanels } from "../findings/points.ts";
 import { formatOf, phrase } from "../findings/words.ts";
@@ -16,7 +16,7 @@ import { type AnswerTable, headingOf } from "./answer.ts";
 
 type Runs = readonly RunResult[];
 
-const unservedIn = (run: RunResult): SiteResult[] => run.sites.filter((site) => serviceIn(run).get(site) === false);
+const servedCell = (runs: Runs): string => servedText(runs, "") || "–";
 
 /** Names the sites, or counts them if they differ between the repeats. */
 function sitesCell(runs: Runs, sitesIn: (run: RunResult) => readonly SiteResult[]): string {
@@ -78,12 +78,11 @@ export function servedTable(points: readonly Point[]): AnswerTable | null {
     ...timeoutNotes(all),
   ];
   const title = "Sites served during the fault";
-  const served = (runs: Runs): string => servedText(runs, "") || "–";
   if (points[0]!.key !== null) {
     const cellOf = (runs: Runs): string => {
       const counts = withCutOff(runs).map((run) => cutOffSitesIn(run).length);
       return phrase(
-        served(runs),
+        servedCell(runs),
         hasCutOff && counts.length === runs.length && runs[0] ? `(${rangeText(counts)})` : "",
       );
     };
@@ -92,7 +91,7 @@ export function servedTable(points: readonly Point[]): AnswerTable | null {
   // Without a sweep, there is room for the names of the sites and for the latency.
   const hasLatency = all.some((run) => recoveredLatencyOf(run) !== null);
   const columns = [
-    { heading: "served", isShown: true, of: served },
+    { heading: "served", isShown: true, of: servedCell },
     {
       heading: "not served",
       isShown: all.some((run) => !servedAll(run) && !isStopped(run)),
@@ -120,8 +119,8 @@ export function servedTable(points: readonly Point[]): AnswerTable | null {
 export function recoveredTable(points: readonly Point[]): AnswerTable | null {
   const all = runsAt(points).filter(hasService);
   if (points[0]!.key === null || all.every((run) => recoveredLatencyOf(run) === null)) return null;
-  const cellOf = (runs: Runs): string => withSitesServed(latencyCell(runs), runs);
-  return { ...gridAt(points, "Latency after recovery in ms", cellOf), notes: [latencyNote] };
+  const title = "Latency after recovery in ms";
+  return { ...gridAt(points, title, (runs) => withSitesServed(latencyCell(runs), runs)), notes: [latencyNote] };
 }
 
 function stopNotes(points: readonly Point[]): string[] {
