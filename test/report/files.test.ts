@@ -35,7 +35,7 @@ const tablesOf = (source) => [...sectionsOf(source).flatMap(({ tables }) => tabl
 const rowsOf = (text) => parse(text, { columns: true });
 const headersOf = (source) => Object.fromEntries(tablesOf(source).map((one) => [one.name, parse(csvOfTable(one))[0]]));
 
-it("one plan gives the same CSV files and headers for all outcomes", simulation, () => {
+it("one plan gives the same CSV headers for all outcomes, and without a scenario the same files", simulation, () => {
   const { completed, throughputOpsPerSec, latencyMs, sites } = silent(0);
   const catchUp = { replica: 0, fromMs: 1, toMs: 2, sent: [], throughputOpsPerSec: { before: 1, during: 1 } };
   const outcomes = [
@@ -46,9 +46,9 @@ it("one plan gives the same CSV files and headers for all outcomes", simulation,
     { checks: { ...run(0).checks, ledger: false } },
     { throughputOpsPerSec: 99_999 },
     { transactions: { ...transactions, aborts: 0 } },
-    { leaders, faults: { ...faults, catchUps: [catchUp] } },
+    { leaders },
   ];
-  const planned = { ...dropping(0), faults, transactions, limit: { by: "latency", detail: "" } };
+  const planned = { ...dropping(0), transactions, limit: { by: "latency", detail: "" } };
   const plan = changed(sweepOf(2, { conflict: [0, 1] }), () => planned);
   const expected = headersOf(plan);
   expect(expected["crossings-by-conflict"]).toContain("falls behind.name");
@@ -56,6 +56,13 @@ it("one plan gives the same CSV files and headers for all outcomes", simulation,
   let seed = 1;
   const drawn = () => outcomes[(seed = (seed * 48_271) % 2_147_483_647) % outcomes.length];
   for (let round = 0; round < 30; round++) expect(headersOf(changed(plan, drawn))).toEqual(expected);
+
+  const { "catch-ups": added, ...withFaults } = headersOf(
+    changed(plan, () => ({ faults: { ...faults, catchUps: [catchUp] } })),
+  );
+  expect(added).toContain("caughtUp");
+  for (const outcome of outcomes)
+    expect(headersOf(changed(plan, () => ({ faults, ...outcome })))).toMatchObject(withFaults);
 });
 
 it("a shortened run stays in the tables of its plan", simulation, () => {

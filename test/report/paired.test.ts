@@ -227,7 +227,7 @@ describe("unpaired live runs", () => {
     );
     const source = sourceOf({ ...pairedSweep(), runs });
     expect(stretchesIn(answersOf(source.result)[0]!)).toEqual(["singleRun at 0.4"]);
-    expect(sectionsOf(source)[0]!.tables.find(({ name }) => name === "crossings-by-conflict")).toBeUndefined();
+    expect(sectionsOf(source)[0]!.tables.find(({ name }) => name === "crossings-by-conflict").rows).toEqual([]);
     expect(sweepSummary(source.result).split(/single runs/)).toHaveLength(2);
   });
 
