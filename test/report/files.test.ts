@@ -123,7 +123,7 @@ it("no line crosses a point whose latency is unknown", simulation, async () => {
     const svg = await toSvg(figuresOf(source).find(({ name }) => name === `${kind}-by-clients`).spec);
     return svg.match(/class="mark-line /g).length;
   };
-  expect([await linesIn("p50"), await linesIn("p99"), await linesIn("latency-over-throughput")]).toEqual([1, 2, 3]);
+  expect([await linesIn("p50"), await linesIn("p99"), await linesIn("latency-over-throughput")]).toEqual([1, 2, 4]);
 });
 
 it("only CSV has empty columns, so that protocols with and without a fast path have the same header", () => {
@@ -197,6 +197,7 @@ it("a report removes the files of the earlier one, and no others", simulation, a
 });
 
 const withReads = (all) => ({ ...all, byOperation: { read: all.response, write: all.response } });
+const timeline = { windowMs: 100, completed: [1, 0], meanMs: [5, null] };
 const rich = ({ latencyMs, sites, varied, seed, protocol }) => ({
   ...dropping(seed === 2 && protocol === "protocol-1" ? 50 : 0),
   faults,
@@ -206,7 +207,7 @@ const rich = ({ latencyMs, sites, varied, seed, protocol }) => ({
   readBy: varied["read-by"],
   limit: { by: "generator", detail: "" },
   latencyMs: withReads(latencyMs),
-  sites: sites.map((site) => ({ ...site, latencyMs: withReads(site.latencyMs) })),
+  sites: sites.map((site) => ({ ...site, timeline, latencyMs: withReads(site.latencyMs) })),
   pairing: { baseline: "protocol-0", clusters: 2, ratios: { throughput: seed, medianLatency: seed } },
 });
 const partitioned = (one) => ({
@@ -214,15 +215,17 @@ const partitioned = (one) => ({
   partitions: [0, 1].map((partition) => ({ ...one, partition, ranges: [partition], nodes: [], leaders: [] })),
 });
 
+const byMedian = ({ result }) => ({ result: { ...result, sweep: { ...result.sweep, measure: "response.p50" } } });
+
 it("every kind of figure is valid by Vega-Lite's schema", simulation, () => {
   const figures = [
-    changed(sweepOf(2, { "read-by": ["log", "lease"], seed: [1, 2] }), rich),
-    changed(sweepOf(2, { clients: [1, 2], seed: [1, 2] }), rich),
+    changed(byMedian(sweepOf(2, { "read-by": ["log", "lease"], seed: [1, 2] })), rich),
+    changed(byMedian(sweepOf(2, { clients: [1, 2], seed: [1, 2] })), rich),
     changed(sourceOf(resultOf(run(0), run(1))), partitioned),
     sweepOf(2, { conflict: [0, 1], replicas: [3, 5] }),
   ].flatMap((source) => figuresOf(source));
   const kinds =
-    "paired-p50 longestStall latency-by-site latency-by-operation latency-cdf throughput partition-throughput partition-latency messages latency-commit-execute latency-open-loop throughput-over-time read-cost-by-read-by p50-by-read-by p50-by-clients paired-p50-by-clients latency-over-throughput-by-clients latency-commit-execute-by-clients winners-by-conflict";
+    "paired-p50 longestStall latency-by-site latency-by-operation latency-cdf throughput partition-throughput partition-latency messages latency-commit-execute latency-open-loop throughput-over-time read-cost-by-read-by p50-by-read-by p50-by-clients paired-p50-by-clients latency-over-throughput-by-clients latency-commit-execute-by-clients winners-by-conflict service-by-site-by-clients";
   expect(kinds.split(" ").filter((kind) => !figures.some(({ name }) => name.split(",")[0] === kind))).toEqual([]);
   expect(figures.filter(({ spec }) => !isValidSpec(spec)).map(({ name }) => name)).toEqual([]);
 });

@@ -13,6 +13,8 @@ export interface CurvePoint {
 export interface Curve {
   readonly count: number;
   readonly points: readonly CurvePoint[];
+  /** A mixed curve has its remaining points here. If requests went unanswered, the last one is where they begin, and is infinite. */
+  readonly tail?: readonly CurvePoint[];
 }
 
 /** A percentile is drawn only if at least this many samples lie beyond it. */
@@ -93,14 +95,18 @@ export const mixedCurveOf = (parts: readonly Part[]): Curve => {
     )
     .sort((a, b) => a.micros - b.micros || a.each - b.each);
   // A request of a slow site stands for more than others, so the curve ends before the slowest requests themselves.
-  let end = sum(samples.map(({ count, each }) => count * each));
+  const answered = sum(samples.map(({ count, each }) => count * each));
+  const last = answered - (samples.at(-1)?.each ?? 0) / 2;
+  let end = answered;
   for (let left = minBeyond, at = samples.length - 1; left > 0 && at >= 0; left -= samples[at--]!.count)
     end -= Math.min(left, samples[at]!.count) * samples[at]!.each;
   const points: CurvePoint[] = [];
   let below = 0;
   let share = 0;
   for (const { micros, count, each } of samples)
-    for (below += count * each; share <= below && share < end; share = 1 - step ** -points.length)
+    for (below += count * each; share <= below && share < last; share = 1 - step ** -points.length)
       points.push({ percentile: Number((100 * share).toFixed(7)), ms: micros / microsPerMs });
-  return { count: sum(samples.map(({ count }) => count)), points };
+  const tail = points.splice(points.filter((_, at) => 1 - step ** -at < end).length);
+  if (sized.some(({ unanswered }) => unanswered > 0)) tail.push({ percentile: 100 * answered, ms: Infinity });
+  return { count: sum(samples.map(({ count }) => count)), points, tail };
 };

@@ -14,7 +14,7 @@ import { latencyOf } from "../../bench/result/metric.ts";
 import { axisOver, logarithmicOver, numericAxis, rangeOf } from "./value-axis.ts";
 
 const kinds = ["commit", "execute"] as const;
-export const quantiles = [
+const quantiles = [
   { name: "median", at: "p50" },
   { name: "99th percentile", at: "p99" },
 ] as const;

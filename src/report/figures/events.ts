@@ -8,7 +8,6 @@ import type { RunResult } from "../../bench/result/result.ts";
 import { faultInWords, replicaText } from "../faults.ts";
 import { distinct } from "../../sdk/core/lists.ts";
 import { hasSites } from "../series/names.ts";
-import type { Series } from "../series/setting.ts";
 
 interface Marked {
   /** In seconds. */
@@ -64,9 +63,12 @@ function namerOf(run: RunResult): (replica: number) => string {
 /** A sentence names at most this many events, and counts the others. */
 const mostNamed = 4;
 
-/** Returns a sentence for each kind of mark in the first runs of the series. */
-export function eventNotes(series: readonly Series[]): string[] {
-  const all = series.map(({ label, runs }) => ({ label, ...eventsIn(runs[0]!.result) }));
+/** Returns a sentence for each kind of mark that has a start. Each series has one run in the figure. */
+export function eventNotes(
+  series: readonly { readonly name: string; readonly run: RunResult }[],
+  starts: Partial<Record<keyof Events, string>>,
+): string[] {
+  const all = series.map(({ name: label, run }) => ({ label, ...eventsIn(run) }));
   const sentence = (kind: keyof Events, start: string): string[] => {
     const texts = distinct(all.flatMap((one) => one[kind].map(({ text }) => text)));
     const named = texts.slice(0, mostNamed).map((text) => {
@@ -76,11 +78,7 @@ export function eventNotes(series: readonly Series[]): string[] {
     if (texts.length > mostNamed) named.push(`and ${texts.length - mostNamed} more`);
     return texts.length === 0 ? [] : [`${start}: ${named.join("; ")}.`];
   };
-  return [
-    ...sentence("faults", "Red shading marks a fault"),
-    ...sentence("requests", "Purple marks an operator's request"),
-    ...sentence("elections", "A dotted line marks the election of a new leader"),
-  ];
+  return Object.entries(starts).flatMap(([kind, start]) => sentence(kind as keyof Events, start));
 }
 
 /** Returns undefined without partitions. */

@@ -4,12 +4,13 @@ import type { LatencySummary } from "../../cluster/measure/latency.ts";
 import { hadAccident } from "../../bench/result/accidents.ts";
 import type { RunResult, SiteResult } from "../../bench/result/result.ts";
 import { median } from "../../bench/result/interval.ts";
-import { panelFor, pointsOf, runsAt } from "../findings/points.ts";
+import { pointsOf, runsAt } from "../findings/points.ts";
 import { sitesDiffer } from "../series/measures.ts";
 import type { Setting } from "../series/setting.ts";
 import { titleOf } from "../series/sweep-points.ts";
 import { type Bar, groupedBars, meanMark } from "./grouped-bars.ts";
 import { figure, hover, words } from "./hover.ts";
+import { panelWithLapses } from "./lapses.ts";
 import type { Medium } from "./medium.ts";
 import { anyLatency, axisTitle, frame } from "./theme.ts";
 import { type Statistic, statisticOf, unansweredAt } from "../../bench/result/metric.ts";
@@ -41,7 +42,7 @@ export function latencyBySite(setting: Setting, medium: Medium): TopLevelSpec | 
 export function latencyBySiteOver(key: string, setting: Setting, medium: Medium): TopLevelSpec | null {
   if (!setting.runs.some(sitesDiffer)) return null;
   const points = pointsOf(setting, key).map((one) => ({
-    name: panelFor(one),
+    name: panelWithLapses(one),
     runs: runsAt([one]),
     latencyAt: response,
   }));

@@ -15,14 +15,21 @@ type Legend = ReturnType<typeof lineLegend> | null;
 
 export function lineLayer(series: readonly Series[], legend: Legend, encoding: object = {}, tip = {}) {
   const own = seriesStyle(series, "dash").value.expr;
-  const strokeDash = { value: { expr: `datum.turns ? [${turnLength}, ${turnLength} * (datum.turns - 1)] : ${own}` } };
-  const strokeDashOffset = { expr: `-${turnLength} * (datum.turn || 0)` };
+  const strokeDash = {
+    value: { expr: `datum.piece.turns > 1 ? [${turnLength}, ${turnLength} * (datum.piece.turns - 1)] : ${own}` },
+  };
+  const strokeDashOffset = { expr: `-${turnLength} * datum.piece.turn` };
   return {
+    transform: [
+      { calculate: "datum.pieces || [{ turn: 0 }]", as: "pieces" },
+      { flatten: ["pieces"], as: ["piece"] },
+      { calculate: "join([datum.run, datum.stretch, datum.piece.id])", as: "line" },
+    ],
     mark: { type: "line" as const, strokeWidth: lineWidth, strokeJoin: "round" as const, strokeDashOffset, ...tip },
     encoding: {
       color: { ...seriesColour(series), legend },
       strokeDash,
-      detail: { field: "stretch", type: "nominal" as const },
+      detail: { field: "line", type: "nominal" as const },
       ...encoding,
     },
   };

@@ -11,10 +11,16 @@ export interface Place {
   readonly shares: readonly number[];
 }
 
-/** A curve draws every `turns`th dash of a shared line, and leaves out the marks that belong to the others. */
+/** A piece of a curve draws every `turns`th dash of the line that it shares with others, or has its own dashes if that is 1. */
+interface Piece {
+  readonly id: number;
+  readonly turn: number;
+  readonly turns: number;
+}
+
+/** A point belongs to two pieces where curves meet or part. A curve leaves out the marks that belong to the others. */
 interface Turn {
-  readonly turn?: number;
-  readonly turns?: number;
+  readonly pieces?: readonly Piece[];
   readonly isLeftOut?: boolean;
 }
 
@@ -46,6 +52,17 @@ function setsOf(curves: readonly Curve[]): Curve[][] {
   return sets;
 }
 
+/** Returns the piece that leads from each place to the next. Curves take turns only while they coincide, or they would have gaps. */
+function piecesOf(curve: Curve, set: readonly Curve[], places: readonly Place[]): Piece[] {
+  let piece: Piece | undefined;
+  return places.slice(0, Math.max(1, places.length - 1)).map((_, id) => {
+    const ends = places.slice(id, id + 2);
+    const together = set.filter((other) => ends.every((end) => covers(end, other.get(end.at), lineShare)));
+    const [turn, turns] = [together.indexOf(curve), together.length];
+    return (piece = piece?.turn === turn && piece.turns === turns ? piece : { id, turn, turns });
+  });
+}
+
 /** Returns the points with their turns, and the note that explains them. */
 export function inTurns<T extends { readonly series: string }>(all: readonly T[], placeOf: (point: T) => Place) {
   const places = new Map(all.map((point) => [point, placeOf(point)]));
@@ -60,13 +77,20 @@ export function inTurns<T extends { readonly series: string }>(all: readonly T[]
     const sets = setsOf(curves).filter(({ length }) => length > 1);
     names.push(...sets.map((set) => list(set.map((curve) => bySeries[curves.indexOf(curve)]![0]!.series))));
     for (const set of sets)
-      for (const [turn, curve] of set.entries())
-        for (const point of bySeries[curves.indexOf(curve)]!) {
+      for (const curve of set) {
+        const own = bySeries[curves.indexOf(curve)]!;
+        const pieces = piecesOf(
+          curve,
+          set,
+          own.map((point) => places.get(point)!),
+        );
+        for (const [index, point] of own.entries()) {
           const place = places.get(point)!;
           const together = set.filter((other) => covers(place, other.get(place.at), markShare));
           const isLeftOut = together[order.indexOf(place.at) % together.length] !== curve;
-          turns.set(point, { turn, turns: set.length, isLeftOut });
+          turns.set(point, { pieces: distinct(pieces.slice(Math.max(0, index - 1), index + 1)), isLeftOut });
         }
+      }
   }
   return {
     points: all.map((point): T & Turn => ({ ...point, ...turns.get(point) })),

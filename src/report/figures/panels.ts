@@ -58,6 +58,8 @@ export function panels(rows: readonly object[], grid: Grid, medium: Medium, plot
       header: { labelAnchor: "start", labelExpr: lookUp(names, texts), titleOrient: "left" },
     },
     columns,
+    // With independent scales, Vega-Lite would not align the plots below headings of different heights.
+    ...(ownAxis !== undefined && { align: "each" }),
     spacing: gapIn(medium),
     spec: { width, height, ...plot(fitted(y, [], height)) },
     resolve: {

@@ -1,5 +1,8 @@
 /** The axes of latency distributions. That of the percentiles stretches the tail. */
 import { type Curve, minBeyond } from "../../cluster/measure/distribution.ts";
+import { unansweredIn } from "../../bench/result/metric.ts";
+import type { RunResult } from "../../bench/result/result.ts";
+import { figure } from "./hover.ts";
 import { tailAxis } from "./value-axis.ts";
 
 export interface PercentilePoint {
@@ -8,16 +11,32 @@ export interface PercentilePoint {
   readonly ms: number;
 }
 
-/** Maps a curve to the percentile axis, as far as it has enough samples. Unanswered requests count as the slowest. */
-export function trusted(curve: Curve | undefined, unanswered = 0): PercentilePoint[] {
-  if (curve === undefined) return [];
-  const answered = curve.count / (curve.count + unanswered);
-  const points = curve.points
-    .filter(({ percentile }) => Math.round(curve.count * (1 - percentile / 100)) >= minBeyond)
-    .map(({ percentile, ms }) => ({ nines: -Math.log10(1 - (answered * percentile) / 100), ms }));
+/**
+ * Maps a curve to the percentile axis, as far as it has enough samples. After a fault, or if requests went unanswered, the few
+ * slowest ones are what matters, so the curve is whole. Unanswered requests count as infinitely slow.
+ */
+export function trusted(
+  curve: Curve | undefined,
+  run: RunResult,
+  unanswered: number,
+  slowestMs: number,
+): PercentilePoint[] {
+  if (!curve?.count) return [];
+  const { count, points, tail } = curve;
+  const answered = tail ? 1 : count / (count + unanswered);
+  const end = [
+    { percentile: 100 - 50 / count, ms: slowestMs },
+    ...(unanswered > 0 ? [{ percentile: 100, ms: Infinity }] : []),
+  ];
+  const shown = isWhole(run)
+    ? [...points.filter(({ percentile }) => tail || percentile < end[0]!.percentile), ...(tail ?? end)]
+    : points.filter(({ percentile }) => Math.round(count * (1 - percentile / 100)) >= minBeyond);
   // A single point draws no line.
-  return points.length > 1 ? points : [];
+  if (shown.length < 2) return [];
+  return shown.map(({ percentile, ms }) => ({ nines: -Math.log10(1 - (answered * percentile) / 100), ms }));
 }
+
+export const isWhole = (run: RunResult): boolean => run.faults !== null || unansweredIn(run) > 0;
 
 const percentileOf = (nines: string, digits: number): string =>
   `format(100 * (1 - pow(10, -${nines})), '.${digits}~r')`;
@@ -45,7 +64,22 @@ export function percentileAxis(points: readonly PercentilePoint[], narrow = fals
   };
 }
 
-export function latencyAxis(title: string, points: readonly PercentilePoint[]) {
-  const latencies = points.map(({ ms }) => ms);
-  return tailAxis("ms", title, latencies);
+/** Returns the vertical axis, and the points within it. Those of unanswered requests lie at its top, above all others. */
+export function latencyAxis<T extends PercentilePoint>(title: string, all: readonly T[]) {
+  const latencies = all.flatMap(({ ms }) => (ms < Infinity ? ms : []));
+  const isCut = latencies.length < all.length;
+  const axis = tailAxis(
+    "ms",
+    title,
+    isCut ? [...latencies, 2 * latencies.reduce((a, b) => Math.max(a, b), 1)] : latencies,
+  );
+  const top = { ms: axis.scale.domain[1]!, isUnanswered: true };
+  return {
+    axis,
+    rows: all.map((point): T => (point.ms < Infinity ? point : { ...point, ...top })),
+    key: isCut ? ["A curve rises to the top of its plot where the requests without a reply begin."] : [],
+  };
 }
+
+/** An expression for a row's latency. */
+export const latencyText = `(datum.isUnanswered ? 'no reply' : ${figure("ms")} + ' ms')`;

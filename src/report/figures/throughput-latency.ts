@@ -4,7 +4,8 @@ import { loadKeys } from "../../bench/result/caveats.ts";
 import { figure, hover, spreadText, sweptPosition } from "./hover.ts";
 import { distinct } from "../../sdk/core/lists.ts";
 import { keysIn, thinned } from "../series/excerpt.ts";
-import { p99Measure, throughputMeasure } from "../series/measures.ts";
+import { p99In } from "../findings/metrics.ts";
+import { type Measure, p50Measure, siteMeanMeasure, sitesDiffer, throughputMeasure } from "../series/measures.ts";
 import { mirrorNote } from "../series/mirror.ts";
 import type { Setting } from "../series/setting.ts";
 import { panelsOf, seriesOf, sweepPoints, titleOf, valuesIn } from "../series/sweep-points.ts";
@@ -18,8 +19,6 @@ import { boundsNote } from "./sweep-lines.ts";
 import { anyLatency, axisTitle, frame, pooled } from "./theme.ts";
 import { withGaps, withStopsNamed } from "../series/plotted.ts";
 import { valuesAsLines } from "../series/coloured.ts";
-import { latencyOf } from "../../bench/result/metric.ts";
-import { quantiles } from "./commit-execute-lines.ts";
 import { axisOver, fractionOf, rangeOf } from "./value-axis.ts";
 
 /** If saturation multiplies the latency by more than this, a linear axis would hide the latencies before it. */
@@ -28,10 +27,15 @@ const wideLatencies = 15;
 const mostRows = 6;
 
 /**
- * Draws latency over the throughput that was reached as the load rises. The median and the tail have a panel each
+ * Draws latency over the throughput that was reached as the load rises. A typical latency and the tail have a panel each
  * for each combination of the sweep's other keys.
  */
-export function throughputLatency(axis: string, whole: Setting, medium: Medium): TopLevelSpec | null {
+export function throughputLatency(
+  axis: string,
+  deciding: Measure | undefined,
+  whole: Setting,
+  medium: Medium,
+): TopLevelSpec | null {
   const key = [axis, ...loadKeys].find(
     (one) =>
       loadKeys.includes(one) &&
@@ -40,7 +44,8 @@ export function throughputLatency(axis: string, whole: Setting, medium: Medium):
   );
   if (key === undefined) return null;
   const few = withStopsNamed(valuesAsLines(thinned(whole, keysIn(whole, key), mostRows), key));
-  const { all, names } = pointsOver(key, few);
+  const measures = latenciesFor(deciding, few);
+  const { all, names } = pointsOver(key, measures, few);
   // A logarithmic axis would shrink the differences at saturation, which this figure is about.
   const across = rangeOf(
     all.flatMap(({ throughput, to }) => [throughput, to]),
@@ -48,7 +53,7 @@ export function throughputLatency(axis: string, whole: Setting, medium: Medium):
   );
   const latencies = all.flatMap(({ latency, low, high }) => [latency, low, high]);
   const up = rangeOf(latencies, wideLatencies);
-  const [series, setting] = [seriesOf(all, few), withGaps(few, p99Measure.of)];
+  const [series, setting] = [seriesOf(all, few), withGaps(few, ...measures.map(({ of }) => of))];
   const { points, notes: shared } = inTurns(all, ({ quantile, load, throughput, latency }) => ({
     panel: quantile,
     at: load,
@@ -78,19 +83,29 @@ export function throughputLatency(axis: string, whole: Setting, medium: Medium):
   }));
   const loads = `${number(Math.min(...steps))} to ${number(Math.max(...steps))} ${titleOf(key, setting.runs)}`;
   const notes = [...boundsNote(Math.max(...points.map(({ runs }) => runs))), ...shared];
-  const title = `${pooled("Response latency", setting)} over throughput: ${loads}`;
+  const title = `Response latency over throughput: ${loads}`;
   return {
     ...body,
     ...frame(title, setting, medium, { key: mirrorNote(throughputMeasure, setting.runs), notes, parts }),
   };
 }
 
+/** A pooled latency favours the fastest sites, so it could contradict the answer. A latency that decides takes the place of its like. */
+function latenciesFor(deciding: Measure | undefined, { runs }: Setting): Measure[] {
+  const usual = [runs.some(sitesDiffer) ? siteMeanMeasure : p50Measure, p99In(runs).measure];
+  return deciding?.unit === "ms" ? usual.with(/p9|max/.test(deciding.name) ? 1 : 0, deciding) : usual;
+}
+
 /** Returns a point for each load and quantile, and the names of their panels. */
-function pointsOver(key: string, setting: Setting) {
+function pointsOver(key: string, measures: readonly Measure[], setting: Setting) {
+  const quantiles = measures.map((measure) => {
+    const title = measure.title.replace(/( of)? latency/, "");
+    return { measure, name: pooled(title[0]!.toLowerCase() + title.slice(1), setting, measure) };
+  });
   const throughputs = sweepPoints(throughputMeasure, key, setting);
   const byPlace = Map.groupBy(throughputs, ({ series, x, panel }) => JSON.stringify([series, x, panel]));
-  const all = quantiles.flatMap(({ name, at }) =>
-    sweepPoints({ of: latencyOf("response", at) }, key, setting).map(({ series, x, panel, median, ...others }) => {
+  const all = quantiles.flatMap(({ name, measure }) =>
+    sweepPoints({ of: measure.of }, key, setting).map(({ series, x, panel, median, ...others }) => {
       const reached = byPlace.get(JSON.stringify([series, x, panel]))![0]!;
       return {
         quantile: headingOf(panel, name),

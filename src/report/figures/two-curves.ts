@@ -2,22 +2,30 @@
 import type { TopLevelSpec } from "vega-lite";
 import { type Statistic, unansweredIn } from "../../bench/result/metric.ts";
 import type { LatencySummary } from "../../cluster/measure/latency.ts";
-import { figure, hover, words } from "./hover.ts";
-import { latencyAxis, percentileAxis, type PercentilePoint, percentileText, trusted } from "./percentile.ts";
+import { hover, words } from "./hover.ts";
+import {
+  latencyAxis,
+  latencyText,
+  percentileAxis,
+  type PercentilePoint,
+  percentileText,
+  trusted,
+} from "./percentile.ts";
 import type { Setting } from "../series/setting.ts";
 import type { MeasuredRun } from "../series/source.ts";
 import { type Medium, stretched } from "./medium.ts";
 import { panels, widthAmong } from "./panels.ts";
 import { anyLatency, axisTitle, twoKinds, frame, pooled, seriesColour } from "./theme.ts";
-import { withGaps } from "../series/plotted.ts";
-import { meanMeasure } from "../series/measures.ts";
 
 /** Shows how much later commands are executed than they are committed. */
 export const latencyCommitExecute = twoCurves.bind(null, {
   title: "Latency to commit and to execution, by percentile",
   field: "kind",
   names: ["execute", "commit"],
-  curvesOf: ({ curves, result }) => [curves.execute, curves.commit].map((one) => trusted(one, unansweredIn(result))),
+  curvesOf: ({ curves, result }) =>
+    (["execute", "commit"] as const).map((kind) =>
+      trusted(curves[kind], result, unansweredIn(result), result.latencyMs[kind].max),
+    ),
 });
 
 /** Shows latency from the intended send, beside what a closed-loop client would have measured. */
@@ -28,8 +36,8 @@ export const latencyOpenLoop = twoCurves.bind(null, {
   curvesOf: ({ result, result: { openLoop, latencyMs, failed, unknown } }) =>
     openLoop
       ? [
-          trusted(curveOf(latencyMs.response), unansweredIn(result)),
-          trusted(curveOf(openLoop.coordinatedMs), failed + unknown),
+          trusted(curveOf(latencyMs.response), result, unansweredIn(result), latencyMs.response.max),
+          trusted(curveOf(openLoop.coordinatedMs), result, failed + unknown, openLoop.coordinatedMs.max),
         ]
       : [],
 });
@@ -63,15 +71,15 @@ function twoCurves(pair: CurvePair, setting: Setting, medium: Medium): TopLevelS
   );
   if (points.length === 0) return null;
   const names = setting.series.map((one) => one.label).filter((label) => points.some(({ series }) => series === label));
-  const axis = latencyAxis(axisTitle(anyLatency, setting), points);
+  const { axis, rows, key } = latencyAxis(axisTitle(anyLatency, setting), points);
   const width = widthAmong(Math.min(2, names.length), medium);
   const height = stretched(90, Math.ceil(names.length / 2), medium);
   const grid = { field: "series", names, columns: 2, width, height, y: axis };
-  const { body, parts } = panels(points, grid, medium, (y) => ({
+  const { body, parts } = panels(rows, grid, medium, (y) => ({
     mark: {
       type: "line",
       strokeJoin: "round",
-      ...hover(percentileText, `datum[${words(field)}] + ' ' + ${figure("ms")} + ' ms'`),
+      ...hover(percentileText, `datum[${words(field)}] + ' ' + ${latencyText}`),
     },
     encoding: {
       x: percentileAxis(points, true),
@@ -81,5 +89,5 @@ function twoCurves(pair: CurvePair, setting: Setting, medium: Medium): TopLevelS
       detail: { field: "run", type: "nominal" },
     },
   }));
-  return { ...body, ...frame(pooled(title, setting), withGaps(setting, meanMeasure.of), medium, { parts }) };
+  return { ...body, ...frame(pooled(title, setting), setting, medium, { key, parts }) };
 }

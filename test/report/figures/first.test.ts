@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { decidingMetrics } from "../../../src/bench/result/metric.ts";
 import { toSvg } from "../../../src/report/figures/draw.ts";
 import { metaOf } from "../../../src/report/figures/figures.ts";
+import { mean } from "../../../src/sdk/core/lists.ts";
 import { simulation } from "../../support/kinds.ts";
 import { figuresOf, resultOf, run, sectionsOf, sourceOf } from "../fixture.ts";
 import { localRun } from "../live-runs.ts";
@@ -38,14 +39,25 @@ sampled(test, [{}, { conflict: [0, 0.5, 1] }, { mix: ["a", "b"] }], (_, index) =
 
 const turnsIn = (figure) =>
   rowsOf(figure).map(
-    ({ series, turn, turns, isLeftOut }) =>
-      `${series.at(-1)} ${turns ? `${turn}/${turns}` : "alone"}${isLeftOut ? "" : " mark"}`,
+    ({ series, pieces, isLeftOut }) =>
+      `${series.at(-1)} ${pieces?.map(({ turn, turns }) => `${turn}/${turns}`).join("+") ?? "alone"}${isLeftOut ? "" : " mark"}`,
   );
 
 test("curves that would cover each other take turns with their dashes and marks", () => {
   const runs = [500, 505, 300].map((throughputOpsPerSec, id) => run(id, { throughputOpsPerSec }));
   const [first] = figuresOf(sweep({ conflict: [0, 1] }, () => runs, "throughput"));
   expect(turnsIn(first)).toEqual(["A 0/2 mark", "B 1/2", "C alone mark", "A 0/2", "B 1/2 mark", "C alone mark"]);
+});
+
+const partingAtEnd = ({ conflict }) =>
+  [0, 1].map((id) => run(id, { throughputOpsPerSec: conflict === 1 && id ? 100 : 500 }));
+
+test("a curve has its own dashes again where it parts from the others", simulation, async () => {
+  const [first] = figuresOf(sweep({ conflict: [0, 0.25, 0.5, 1] }, partingAtEnd, "throughput"));
+  const second = turnsIn(first).filter((one) => one.startsWith("B"));
+  expect(second.map((one) => one.split(" ")[1])).toEqual(["1/2", "1/2", "1/2+0/1", "0/1"]);
+  const lines = (await toSvg(first.spec)).match(/<path[^>]*stroke-linejoin[^>]*>/g);
+  expect([lines.length, lines.filter((line) => line.includes('stroke-dasharray="9.5,')).length]).toEqual([4, 2]);
 });
 
 const equalWithThree = ({ replicas }) =>
@@ -124,15 +136,29 @@ test("the latencies of a protocol that stopped serving say so, because they are 
     [0, 1].map((id) =>
       run(id, { scenario, faults: { ...faults, events }, ...(id === 1 && scenario === "b" && { timeline }) }),
     );
-  const sections = sectionsOf(sourceOf(sweep({ scenario: ["a", "b"] }, runsAt).result));
+  const { result } = sweep({ scenario: ["a", "b"] }, runsAt);
+  const plain = resultOf(...runsAt({ scenario: "b" }));
   for (const kind of ["latency-cdf", "latency-by-site"]) {
-    const own = sections.map(({ figures }) => figures.find(({ name }) => name.startsWith(kind)));
-    expect(own.map((figure) => metaOf(figure).series.map(({ label }) => label))).toEqual([
-      ["Protocol A", "Protocol B (stopped in 1 of 2 runs)"],
-      ["Protocol A", "Protocol B"],
-      ["Protocol A", "Protocol B (stopped)"],
+    const [swept, alone] = [result, plain].map((one) =>
+      figuresOf(sourceOf(one)).find(({ name }) => name.startsWith(kind)),
+    );
+    expect(swept.spec.facet.sort.map((name) => name.trim())).toEqual(["scenario a", "scenario b: Protocol B stopped"]);
+    expect([swept, alone].map((figure) => metaOf(figure).series[1].label)).toEqual([
+      "Protocol B",
+      "Protocol B (stopped)",
     ]);
   }
+});
+
+test.each([
+  ["siteMean.mean", 0, ({ sites }) => mean(sites.map(({ latencyMs }) => latencyMs.response.mean))],
+  ["throughput", 1, ({ sites }) => sites.at(-1).latencyMs.response.p99],
+  ["response.p50", 0, ({ latencyMs }) => latencyMs.response.p50],
+  ["response.p999", 1, ({ latencyMs }) => latencyMs.response.p999],
+])("if %s decides, latency over throughput has the answer's latency in panel %i", (measure, panel, of) => {
+  const figures = figuresOf(sweep({ clients: [1, 2] }, () => [run(0)], measure));
+  const { spec } = figures.find(({ name }) => name.startsWith("latency-over-throughput"));
+  expect(spec.data.values.find(({ quantile }) => quantile === spec.facet.sort[panel]).latency).toBeCloseTo(of(run(0)));
 });
 
 const shownOf = (source) => figuresOf(source).flatMap(({ name, isShown }) => (isShown ? name : []));

@@ -140,7 +140,7 @@ describe("figures of a sweep", () => {
       ),
     );
     expect(drawn.find(({ name }) => name === "latency-over-throughput-by-clients")).toMatchObject({
-      spec: { facet: { sort: ["median", "99th percentile"] } },
+      spec: { facet: { sort: ["mean (averaged over sites)", "99th percentile at the worst site"] } },
     });
   });
 
