@@ -1,5 +1,6 @@
-/** Says when a simulation may end before its default duration. Otherwise a fast cluster would take minutes to simulate. */
-import type { Plan } from "./planned.ts";
+/** Says when a simulation may end before its duration. Otherwise it would spend minutes on figures that it knows already. */
+import { hasSamplingBounds, metricNamed } from "../result/metric.ts";
+import type { Doubt, Plan } from "./planned.ts";
 
 const measure = { requests: 200_000, rounds: 100 };
 /** This is the same fraction of the measurement as with the default times. */
@@ -11,4 +12,12 @@ export const withEnoughRequests = (plan: Plan): Plan => {
   if (transport !== "sim" || !typed.unstated?.includes("duration")) return plan;
   if ((scenario?.steps.length ?? 0) > 0 || harness.shift > 0) return plan;
   return { ...plan, enough: { measure, ...(typed.unstated.includes("warmup") && { "warm-up": warmUp }) } };
+};
+
+/** Makes the duration an upper bound, unless the run needs all of it or cannot estimate the error of the measure. */
+export const whileInDoubt = (plan: Plan, doubt: Doubt): Plan => {
+  const { transport, scenario, harness, duration } = plan;
+  const isTimed = harness.shift > 0 || scenario?.steps.some(({ inWarmup }) => !inWarmup) === true;
+  const isEstimated = hasSamplingBounds(metricNamed(doubt.measure.replace(/^siteMean/, "response")));
+  return transport === "sim" && doubt.usual < duration && !isTimed && isEstimated ? { ...plan, doubt } : plan;
 };

@@ -57,6 +57,8 @@ export interface Plan {
   readonly duration: Micros;
   /** The numbers of requests that end the phases of a simulation early. This is absent if the times are binding. */
   readonly enough?: SimulationSettings["enough"];
+  /** With this, `duration` is only an upper bound. Use `whileInDoubt` to set it. */
+  readonly doubt?: Doubt;
   /** The seed of the first repeat. Each further repeat adds 1. */
   readonly seed: number;
   readonly repeats: number;
@@ -82,6 +84,18 @@ export interface Plan {
   readonly thresholds: readonly Threshold[];
   /** A cluster that is already running, or null if each run starts its own. */
   readonly cluster: RunningCluster | null;
+}
+
+/** Says what a simulation must know before it ends. The plan's thresholds count too, if their error is estimated. */
+export interface Doubt {
+  /** A run goes on beyond this length only while it is in doubt. */
+  readonly usual: Micros;
+  /** The name of one of the `decidingMetrics`. */
+  readonly measure: string;
+  /** The sites whose clients count for a measure over sites. By default, all do. */
+  readonly sites?: readonly string[];
+  /** The measure is known once its bounds are within this share of their middle. The default is `negligible`. */
+  readonly error?: number;
 }
 
 export interface PlannedTransactions extends TransactionSettings {

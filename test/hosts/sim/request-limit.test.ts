@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { conditions, pointKey } from "../../../src/bench/result/conditions.ts";
+import { whileInDoubt } from "../../../src/bench/plan/enough.ts";
 import { RequestLimit } from "../../../src/hosts/sim/request-limit.ts";
 import { captionPhrases, headerPhrases } from "../../../src/report/series/phrases.ts";
 import { commandOf } from "../../laws/command.ts";
@@ -11,11 +12,11 @@ import { sampled } from "../../support/wide.ts";
 /** Returns the length in ms of a phase that has ten replies in each, and the time at which it became known. */
 const lengthWith = (open: number, longestWait = 0): number[] => {
   const [from, load] = [7000, { answered: 5000, open, longestWait }];
-  const limit = new RequestLimit({ requests: 1000, rounds: 100 }, load, from);
+  const limit = new RequestLimit(load, from, Infinity, { requests: 1000, rounds: 100 });
   for (let ms = 1; ; ms++) {
     load.answered += 10;
-    const end = limit.endAt(from + 1000 * ms);
-    if (end < Infinity) return [(end - from) / 1000, ms];
+    if (limit.nextLook === from + 1000 * ms) limit.look();
+    if (limit.end < Infinity) return [(limit.end - from) / 1000, ms];
   }
 };
 
@@ -85,3 +86,23 @@ test("protocols that end at different times ran under the same conditions", simu
   expect(headerPhrases(runs)).toContain("0.3 or 0.4 s");
   expect(captionPhrases(runs).join()).toMatch(/300\sms or 400\sms after [^,]* of warm-up/);
 });
+
+const far = "paxbench run --transport sim --sites us-east-1,us-west-2,eu-west-1 --repeat 1 --duration 60s";
+const p99 = "worstSite.response.p99";
+
+const extended = async (command: string, measure = p99, more = {}) => {
+  const [{ plan, run }] = await jobsOfCommand(commandOf(command));
+  return simulatedResult(whileInDoubt(plan, { usual: 3_333_000, measure, ...more }), undefined, run);
+};
+
+sampled(test, ["", "--history", "--rate 200", "--scenario follower-always-slow"])(
+  "a run whose measure is known ends before its upper bound, and its replay command gives the same result %s",
+  simulation,
+  async (more) => {
+    const { planned, ...run } = await extended(`${far} -p raft ${more}`);
+    expect(planned.durationMs).toBe(60_000);
+    expect(run.durationMs).toBeGreaterThan(3333);
+    expect(run.durationMs).toBeLessThan(planned.durationMs);
+    expect(await runsOf(run.replay)).toEqual([run]);
+  },
+);
