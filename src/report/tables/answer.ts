@@ -1,6 +1,6 @@
 /** The tables of an answer: one metric for each series and point, or the winners of each point. */
 import { isStall } from "../../bench/result/metric.ts";
-import { servedShareOf } from "../../bench/result/served.ts";
+import { servedShareOf, unservedIn } from "../../bench/result/served.ts";
 import { mean } from "../../sdk/core/lists.ts";
 import { captionOfMarks, keyOfMarks, markOf, marks } from "../findings/marks.ts";
 import { type Metric, nounInTable } from "../findings/metrics.ts";
@@ -110,7 +110,11 @@ function cellOf(measure: Metric["measure"], name: string, standing: Standing): s
   const runs = own.flatMap((one) => one.runs);
   if (own.some(hasStopped)) return servedText(runs);
   const [found] = contenders(measure, own);
-  return found === undefined ? "–" : withSitesServed(markOf(name, standing) + valueText(found), runs);
+  if (found === undefined) return "–";
+  const value = markOf(name, standing) + valueText(found);
+  // The wait never covers the target of a fault.
+  const isWhole = isStall(measure) && !runs.flatMap(unservedIn).some(({ healthy }) => healthy);
+  return isWhole ? value : withSitesServed(value, runs);
 }
 
 /** The map has a row for each panel, and a column for each value of the key. */
