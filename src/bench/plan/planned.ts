@@ -86,16 +86,22 @@ export interface Plan {
   readonly cluster: RunningCluster | null;
 }
 
-/** Says what a simulation must know before it ends. The plan's thresholds count too, if their error is estimated. */
+/** Says what a simulation must know before it ends. */
 export interface Doubt {
   /** A run goes on beyond this length only while it is in doubt. */
   readonly usual: Micros;
   /** The name of one of the `decidingMetrics`. */
   readonly measure: string;
-  /** The sites whose clients count for a measure over sites. By default, all do. */
+  /** Further metrics that must be known as well. */
+  readonly others?: readonly string[];
+  /** The bounds that the run must decide, if their error is estimated. By default, they are the plan's. */
+  readonly thresholds?: readonly Threshold[];
+  /** The sites whose clients count for a metric over sites. By default, all do. */
   readonly sites?: readonly string[];
-  /** The measure is known once its bounds are within this share of their middle. The default is `negligible`. */
-  readonly error?: number;
+  /** Each of those sites needs the `fewest` replies. With the `most` at each, only a threshold keeps the run in doubt. */
+  readonly replies?: readonly [fewest: number, most: number];
+  /** The caller joins the requests of this many runs, so the error that counts is that of as many runs like this one. */
+  readonly seeds?: number;
 }
 
 export interface PlannedTransactions extends TransactionSettings {

@@ -1,6 +1,6 @@
 /** Decides from a simulation's own requests whether it should go on; see `Plan.doubt`. */
 import type { Histogram } from "hdr-histogram-js";
-import { summarize } from "../../cluster/measure/latency.ts";
+import { merged, summarize } from "../../cluster/measure/latency.ts";
 import type { Recorder } from "../../cluster/measure/recorder.ts";
 import { second, type Micros } from "../../sdk/core/ids.ts";
 import { clientsOf, type Plan } from "../plan/planned.ts";
@@ -18,27 +18,38 @@ const perSample = 2.25;
 
 /** Returns whether the bounds of the plan's measure are still far apart, or lie on both sides of one of its thresholds. */
 export const isInDoubt = (plan: Plan, recorder: Recorder, elapsed: Micros): boolean => {
-  const { measure, sites = plan.sites, error = negligible } = plan.doubt!;
-  const run = runSoFar(plan, recorder, elapsed);
-  const counted = run.sites.filter(({ site }) => sites.includes(site));
-  if (counted.some(({ clients, latencyMs }) => clients! > 0 && latencyMs.response.count === 0)) return true;
-  const metric = decidingMetrics.find(({ name }) => name === measure)!;
-  const [low, high] = extremesOf({ ...run, sites: counted }).map((bound) => metric.of(bound) ?? NaN);
-  if (!(high! <= (1 + 2 * error) * low!)) return true;
-  const estimated = plan.thresholds.filter((threshold) => hasSamplingBounds(metricNamed(threshold.metric)));
-  const [atLow, atHigh] = extremesOf(run).map((bound) => checkThresholds(estimated, bound));
-  return atLow!.some(({ held }, index) => held !== atHigh![index]!.held);
+  const { measure, others = [], thresholds = plan.thresholds, replies = [1, Infinity], seeds = 1 } = plan.doubt!;
+  const own = runSoFar(plan, recorder, elapsed, 1);
+  const fewest = Math.min(...own.sites.flatMap(({ clients, latencyMs }) => (clients ? latencyMs.response.count : [])));
+  if (fewest < replies[0]) return true;
+  const joined = seeds === 1 ? own : runSoFar(plan, recorder, elapsed, seeds);
+  if (fewest < replies[1] && ![measure, ...others].every((name) => isKnown(name, joined))) return true;
+  return thresholds.some((threshold) => {
+    if (!hasSamplingBounds(metricNamed(threshold.metric))) return false;
+    const holdsIn = (run: RunResult): boolean => checkThresholds([threshold], run)[0]!.held;
+    // A threshold must hold with each seed, so the others cannot make up for a miss by chance.
+    const [low, high] = extremesOf(holdsIn(own) ? joined : own);
+    return holdsIn(low) !== holdsIn(high);
+  });
 };
 
-/** Returns only those fields of a result that the metrics with a sampling error read. */
-const runSoFar = (plan: Plan, recorder: Recorder, elapsed: Micros): RunResult => {
-  const { harness, openLoop, topology } = plan;
-  const figuresOf = (latencies: Histogram) => {
+const isKnown = (name: string, run: RunResult): boolean => {
+  const metric = decidingMetrics.find((each) => each.name === name)!;
+  const [low, high] = extremesOf(run).map((bound) => metric.of(bound) ?? NaN);
+  return high! <= (1 + 2 * negligible) * low!;
+};
+
+/** Returns only those fields of a result that the metrics with a sampling error read, for `copies` runs like this one together. */
+const runSoFar = (plan: Plan, recorder: Recorder, elapsed: Micros, copies: number): RunResult => {
+  const { harness, openLoop, topology, doubt } = plan;
+  const time = copies * elapsed;
+  const figuresOf = (own: Histogram) => {
+    const latencies = merged(Array<Histogram>(copies).fill(own));
     const independent = (latencies.totalCount && latencies.totalCount * latencies.mean) / perSample;
     return {
-      throughputOpsPerSec: (latencies.totalCount * second) / elapsed,
+      throughputOpsPerSec: (latencies.totalCount * second) / time,
       latencyMs: { response: summarize(latencies) },
-      sampling: samplingOf(latencies, Math.min(independent, harness.packetLoss > 0 ? elapsed / perSample : Infinity)),
+      sampling: samplingOf(latencies, Math.min(independent, harness.packetLoss > 0 ? time / perSample : Infinity)),
     };
   };
   const turns = clientsOf(plan).sites;
@@ -51,10 +62,14 @@ const runSoFar = (plan: Plan, recorder: Recorder, elapsed: Micros): RunResult =>
     options: { think: harness.think },
     replicas: plan.replicas,
     clientSites: topology!.clients?.map((site) => plan.sites[site]!),
-    sites: plan.sites.map((name, site) => ({
-      site: name,
-      clients: turns.filter((one) => one === site).length * plan.clientsPerSite,
-      ...figuresOf(recorder.latencies("response", site)),
-    })),
+    sites: plan.sites.flatMap((name, site) =>
+      doubt!.sites?.includes(name) === false
+        ? []
+        : {
+            site: name,
+            clients: turns.filter((one) => one === site).length * plan.clientsPerSite * copies,
+            ...figuresOf(recorder.latencies("response", site)),
+          },
+    ),
   } as unknown as RunResult;
 };
