@@ -36,14 +36,20 @@ const typicalOf = (windows: readonly Window[]): number => median(windows.map(({ 
 export function stretchesAt(site: SiteResult, run: RunResult): Stretch[] {
   if (site.timeline === undefined) return [{ state: "no request", fromMs: 0, toMs: run.durationMs, meanMs: null }];
   const { windowMs, completed, meanMs } = site.timeline;
-  const all = completed.flatMap((replies, index) => (replies > 0 ? { index, replies, ms: meanMs[index] ?? 0 } : []));
+  const windowsIn = (from: number, to: number): Window[] =>
+    completed
+      .slice(from, to)
+      .flatMap((replies, at) => (replies ? { index: from + at, replies, ms: meanMs[from + at] ?? 0 } : []));
+  const all = windowsIn(0, completed.length);
   const faultMs = run.faults?.events[0]?.atMs ?? 0;
-  const before = all.filter(({ index }) => (index + 1) * windowMs <= faultMs);
+  const before = windowsIn(0, Math.floor(Math.max(0, faultMs) / windowMs));
   // Without earlier replies, the median may be that of an outage.
   const usualMs = before[0] ? meanOf(before) : Math.min(site.latencyMs.response.p50, longestPauseMs / noReplyFrom);
   const waits = waitsAt(site, run, all, usualMs);
 
   const states = Array<State>(completed.length).fill("no request");
+  // In a long run, the pauses of a quiet site would be thousands of rectangles that are too narrow to see.
+  const idleFromMs = Math.max(longestPauseMs, run.durationMs / 100);
   let isSlow = false;
   for (let at = 0; at <= all.length; at++) {
     const [from, to] = [(all[at - 1]?.index ?? -1) + 1, all[at]?.index ?? completed.length];
@@ -56,7 +62,7 @@ export function stretchesAt(site: SiteResult, run: RunResult): Stretch[] {
     const waited = waits(from, to);
     const isLong =
       waited * windowMs > Math.max(noReplyFrom * usualMs, Math.min(longestPauseMs, noReplyFrom * aroundMs));
-    const isSteady = !isLong && all.length > 0 && (to - from) * windowMs <= longestPauseMs;
+    const isSteady = !isLong && all.length > 0 && (to - from) * windowMs <= idleFromMs;
     const isDelayed = waited * windowMs > slowFrom * usualMs;
     states.fill(isLong ? "no reply" : isDelayed ? "slow" : state, isSteady ? from : to - waited, to);
     states.fill(state, to, to + 1);
@@ -65,7 +71,7 @@ export function stretchesAt(site: SiteResult, run: RunResult): Stretch[] {
   const starts = [...states.keys()].filter((index) => states[index] !== states[index - 1]);
   return starts.map((from, place) => {
     const [state, to] = [states[from]!, starts[place + 1] ?? states.length];
-    const own = all.filter(({ index }) => from <= index && index < to);
+    const own = windowsIn(from, to);
     return { state, fromMs: from * windowMs, toMs: to * windowMs, meanMs: own[0] ? meanOf(own) : null };
   });
 }
@@ -76,7 +82,11 @@ function waitsAt(site: SiteResult, run: RunResult, all: readonly Window[], usual
   const { max } = site.latencyMs.response;
   // The slowest request of a window took this long if the others took their usual time.
   const longestIn = ({ replies, ms }: Window): number => ms + (replies - 1) * Math.max(0, ms - usualMs);
-  const sent = all.map((one) => ({ index: one.index, at: one.index + 0.5 - Math.min(max, longestIn(one)) / windowMs }));
+  // For each window, this is when the oldest request was sent that got its reply then or later.
+  const oldest = Array<number>(completed.length + 1).fill(Infinity);
+  for (const one of all) oldest[one.index] = one.index + 0.5 - Math.min(max, longestIn(one)) / windowMs;
+  for (let index = completed.length - 1; index >= 0; index--)
+    oldest[index] = Math.min(oldest[index]!, oldest[index + 1]!);
   // A request that no window explains was answered after the last one, or never.
   const isLate = all.every((one) => 1.1 * longestIn(one) < max);
   const lastMs = site.unanswered ? Infinity : isLate ? max : 0;
@@ -87,8 +97,7 @@ function waitsAt(site: SiteResult, run: RunResult, all: readonly Window[], usual
     if (length === 0) return 0;
     const hadRequests = isBusy || rate * length >= manyRequests;
     if (hadRequests && (site.unanswered || max >= (length * windowMs) / 2)) return length;
-    const first = to === completed.length ? to - lastMs / windowMs : to;
-    const since = sent.reduce((least, { index, at }) => (index >= to ? Math.min(least, at) : least), first);
+    const since = to === completed.length ? to - lastMs / windowMs : Math.min(to, oldest[to]!);
     return Math.min(length, Math.round(to - since));
   };
 }
