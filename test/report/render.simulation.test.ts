@@ -3,6 +3,8 @@ import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { View } from "vega";
+import { foldedIn, rowsOf } from "../../src/report/page/section.ts";
 import { renderReport } from "../../src/report/index.ts";
 import { advance } from "../../src/report/figures/font.ts";
 import { resultOf, run, silent, sourceOf, world } from "./fixture.ts";
@@ -81,4 +83,13 @@ test("figures carry their values, and the page each protocol with its names in t
 test("widths are those of the font", () => {
   expect(advance("iiii", 10)).toBeLessThan(advance("MMMM", 10) / 2);
   expect(advance("M", 20)).toBeCloseTo(2 * advance("M", 10));
+});
+
+test("a folded figure is laid out once for each width, and only the others are measured first", async () => {
+  using layouts = vi.spyOn(View.prototype, "finalize");
+  const { sections } = await renderReport([sourceOf(resultOf(run(0)))], folder);
+  const [shown, folded] = [rowsOf(sections[0]).flat().length, foldedIn(sections[0]).length];
+  expect(folded).toBeGreaterThan(shown);
+  // A figure that is shown may need a second attempt to reach its height.
+  expect(layouts.mock.calls.length).toBeLessThanOrEqual(4 * shown + 2 * folded);
 });

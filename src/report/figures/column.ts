@@ -67,9 +67,10 @@ export type RowFigure = Drawn & { readonly spec: TopLevelSpec };
 
 export const asSpecified = async ({ spec }: ReportFigure): Promise<RowFigure> => ({ spec, ...(await toSvgs(spec)) });
 
-/** Draws neighbours on the page with one height. That of axes and legends is known only afterwards, so it is taken from a `first` drawing of each. */
-export async function inRow(figures: readonly ReportFigure[], first: readonly Drawn[]): Promise<RowFigure[]> {
-  const least = first.map(({ bare }) => sizeOf(bare).height - screen.stretch);
+/** Draws neighbours on the page with one height. That of axes and legends is known only afterwards, so it is taken from a first drawing of each. */
+export async function inRow(figures: readonly ReportFigure[]): Promise<RowFigure[]> {
+  const least: number[] = [];
+  for (const figure of figures) least.push(sizeOf((await asSpecified(figure)).bare).height - screen.stretch);
   const height = Math.max(usualHeight, ...least);
   const drawn = [];
   for (const [index, figure] of figures.entries()) {

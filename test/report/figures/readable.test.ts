@@ -1,7 +1,7 @@
 /** Checks the drawn figures for what makes them readable: room for low rates, whole words and equal heights. */
 import { expect, test } from "vitest";
 import { toSvg } from "../../../src/report/figures/draw.ts";
-import { asSpecified, inRow, sizeOf } from "../../../src/report/figures/column.ts";
+import { inRow, sizeOf } from "../../../src/report/figures/column.ts";
 import { wrap } from "../../../src/report/figures/labels.ts";
 import { numericAxis } from "../../../src/report/figures/value-axis.ts";
 import { figuresOf, resultOf, run, sourceOf } from "../fixture.ts";
@@ -43,8 +43,7 @@ test("a label breaks between its words, unless one would fill a column", () => {
   expect(wrap("x".repeat(40), 140)).toHaveLength(2);
 });
 
-const heightsOf = async (row) =>
-  (await inRow(row, await Promise.all(row.map(asSpecified)))).map(({ bare }) => sizeOf(bare).height);
+const heightsOf = async (row) => (await inRow(row)).map(({ bare }) => sizeOf(bare).height);
 
 test("all kinds of figure have one height, or that of a neighbour with many panels", simulation, async () => {
   const plain = figuresOf(sourceOf(resultOf(run(0), run(1))));
