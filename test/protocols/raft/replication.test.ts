@@ -352,6 +352,31 @@ describe("bounds", () => {
     expect(roundTrips).toBe(12); // one finds where the logs match, then some 64 KiB, 128, … 16 MiB
   });
 
+  test("the first leader sends the small commands that waited for it all at once", () => {
+    const cluster = newCluster(3);
+    for (let key = 0; key < 1000; key++) cluster.request(0, key);
+    cluster.deliver({ to: 1, type: "requestVote" });
+    cluster.deliver({ from: 1, type: "vote" });
+    cluster.deliverAll({ to: 2 });
+    expect(logOf(cluster, 2)).toHaveLength(1 + 1000);
+  });
+
+  test("a later leader sends them all as soon as its probe has succeeded", () => {
+    const cluster = clusterWithDisks([{ log: [1] }, { log: [1] }, { log: [1] }]);
+    for (let key = 0; key < 1000; key++) cluster.request(0, key);
+    elect(cluster, 0, [1]);
+    for (const way of [{ to: 2 }, { from: 2 }, { to: 2 }]) cluster.deliverAll(way);
+    expect(logOf(cluster, 2)).toHaveLength(2 + 1000);
+  });
+
+  test("large commands that waited for a leader keep to the window", () => {
+    const cluster = clusterWithDisks([{ log: [1] }, { log: [1] }, { log: [1] }]);
+    for (let key = 0; key < 40; key++) cluster.request(0, key, { bytes: 2 ** 14 });
+    elect(cluster, 0, [1]);
+    for (const way of [{ to: 2 }, { from: 2 }, { to: 2 }]) cluster.deliverAll(way);
+    expect(logOf(cluster, 2).length).toBeLessThan(10);
+  });
+
   test(
     "a leader without a majority keeps 16 MiB of uncommitted entries, the next 65,536 commands wait, further ones are rejected",
     simulation,
