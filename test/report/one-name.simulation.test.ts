@@ -6,6 +6,7 @@ import { gunzipSync } from "node:zlib";
 import { parse } from "csv-parse/sync";
 import { describe, expect, test } from "vitest";
 import { readResult } from "../../src/bench/read-result.ts";
+import { answerFieldsOf } from "../../src/bench/result/answer-fields.ts";
 import { csvOf } from "../../src/bench/result/result-csv.ts";
 import { metaOf } from "../../src/report/figures/figures.ts";
 import { overallTables, page } from "../../src/report/page/page.ts";
@@ -68,7 +69,13 @@ describe.each(names)("%s", (name) => {
   });
 
   test("runs.csv has no empty column, except for those that scripts can count on", () => {
-    const rows = parse(csvOf(reportOf(name).sources[0].result.runs, []), { columns: true });
+    const rows = parse(
+      csvOf(
+        reportOf(name).sources[0].result.runs.map((run) => ({ ...run, ...answerFieldsOf(run) })),
+        [],
+      ),
+      { columns: true },
+    );
     const empty = Object.keys(rows[0]).filter((column) => rows.every((row) => row[column] === ""));
     const promised = ["longestWaitMs", "limit", "warnings", "nonDefault", "connections", "threads"];
     const isUnknownLatency = (column: string) => rows.some((row) => row[column.replace(/\.\w+$/, ".count")] > 0);

@@ -9,25 +9,8 @@ import { type Lead, leadOf, sampleOf } from "./lead.ts";
 import { latencyOf, metricNamed } from "./metric.ts";
 import { pairingOf } from "./paired.ts";
 import { isBaselineOf, type PairedRun } from "./paired-ratio.ts";
-import type { RunResult, Varied } from "./result.ts";
+import type { CapacityResult, RunResult, Varied } from "./result.ts";
 import { clientsIn } from "./silence.ts";
-
-export interface CapacityResult {
-  /** The values of the sweep's keys other than `clients`. */
-  readonly varied: Varied;
-  readonly protocol: string;
-  /** The geometric mean over the starts. */
-  readonly opsPerSec: number;
-  /** The best protocol with a leader, or the best of all if none has one. */
-  readonly relativeTo: string;
-  readonly ratio: number;
-  /** The ratio's 95 % interval, or null with a single start. */
-  readonly low: number | null;
-  readonly high: number | null;
-  readonly latencyBoundMs: number;
-  /** If this is false, a curve ended below the bound, and `opsPerSec` may be too low. */
-  readonly reachedBound: boolean;
-}
 
 /** The capacity of one series. Each of its `runs` stands for the curve of one start, and has its capacity as throughput. */
 export interface Capacity extends NamedRuns, Pick<CapacityResult, "opsPerSec" | "relativeTo" | "reachedBound"> {

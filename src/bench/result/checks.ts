@@ -59,3 +59,16 @@ export interface Verdicts {
   readonly guarantee?: Omit<Guarantee, "staleness">;
   readonly operations?: OperationCounts;
 }
+
+export interface Traitors {
+  /** The nodes that misbehaved at some time. No checker has looked at them since. */
+  readonly replicas: readonly number[];
+  /** How many traitors the protocol tolerates in a group. If the manager's size differs, this is the lower number. */
+  readonly tolerated: number;
+  /** This is true if some group had more than it tolerates. */
+  readonly tooMany: boolean;
+  /** The messages that correct replicas have dropped because they were invalid, in the whole run. */
+  readonly droppedMessages: number;
+  /** Describes the first of them whose sender was no traitor, or is null. */
+  readonly unexplainedDrop: string | null;
+}

@@ -1,20 +1,7 @@
-/** The `traitors` section of a result, and the note that goes with every table and figure of such runs. */
+/** The note that goes with every table and figure of runs with Byzantine replicas. */
 import type { NamedRuns } from "./caveats.ts";
 import type { RunResult } from "./result.ts";
 import { plural } from "../../sdk/core/lists.ts";
-
-export interface Traitors {
-  /** The nodes that misbehaved at some time. No checker has looked at them since. */
-  readonly replicas: readonly number[];
-  /** How many traitors the protocol tolerates in a group. If the manager's size differs, this is the lower number. */
-  readonly tolerated: number;
-  /** This is true if some group had more than it tolerates. */
-  readonly tooMany: boolean;
-  /** The messages that correct replicas have dropped because they were invalid, in the whole run. */
-  readonly droppedMessages: number;
-  /** Describes the first of them whose sender was no traitor, or is null. */
-  readonly unexplainedDrop: string | null;
-}
 
 export const traitorsText = (count: number): string => (count === 0 ? "no traitor" : plural(count, "traitor"));
 

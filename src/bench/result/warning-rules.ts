@@ -1,9 +1,5 @@
-/** The warnings in `result.json`, and the record that defines each of their rules. */
-import type { RunResult } from "./result.ts";
-import type { rules } from "./warnings.ts";
-
-/** results/README.md lists these names. */
-export type WarningRule = keyof typeof rules;
+/** The record that defines each rule of a warning. */
+import type { RunResult, Warning } from "./result.ts";
 
 type Text<Subject> = string | ((subject: Subject) => string);
 
@@ -23,14 +19,6 @@ export interface Rule<Observed = never> {
   readonly effect?: "noise" | "accident";
   /** The warning is left out where it has one of these causes, because its advice would be wrong. */
   readonly symptomOf?: readonly ("accident" | "ramp")[];
-}
-
-export interface Warning {
-  readonly rule: WarningRule;
-  /** What was observed, and the rule. */
-  readonly detail: string;
-  /** The flags or commands that would help. Only some rules have them, and older results do not. */
-  readonly flags?: readonly string[];
 }
 
 /** A short summary names only the flag, and a warning's detail adds the rest. */

@@ -5,7 +5,7 @@ import type { Treason } from "../../cluster/group/checks.ts";
 import { layoutOf, type Plan } from "../plan/planned.ts";
 import type { SubjectUse } from "../plan/subject.ts";
 import { loadProtocol } from "../../hosts/plugins/modules.ts";
-import type { Traitors } from "../result/traitors.ts";
+import type { Traitors } from "../result/checks.ts";
 
 /** Returns undefined for a run without traitors whose protocol is not Byzantine. */
 export const traitorsOf = async (
