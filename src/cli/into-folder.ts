@@ -4,7 +4,7 @@ import { NodeFailure } from "../hosts/exec/outcome.ts";
 import { UsageError } from "../sdk/core/errors.ts";
 import { RunFailure } from "../bench/run/job.ts";
 import type { ResultFolder } from "../bench/run/result-folder.ts";
-import { blamesDisk } from "../bench/result/accidents.ts";
+import { blamesDisk } from "../bench/analysis/accidents.ts";
 import type { Command } from "./command.ts";
 import type { ProgressLine } from "./progress.ts";
 import { checkFailed, interrupted, nodeFiles } from "./show-results.ts";

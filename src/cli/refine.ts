@@ -1,6 +1,6 @@
 /** `sweep --refine`: the report says where crossings are uncertain, and the sweep adds points there. */
 import { UsageError } from "../sdk/core/errors.ts";
-import { isGeneratorLimited } from "../bench/result/caveats.ts";
+import { isGeneratorLimited } from "../bench/analysis/caveats.ts";
 import type { ResultFile } from "../bench/result/result.ts";
 import type { SweepFolder } from "../bench/sweep/folder.ts";
 import { sweepOf, type SweepPlan } from "../bench/sweep/plan.ts";

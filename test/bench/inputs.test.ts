@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { forFigures, identified } from "../../src/bench/inputs.ts";
-import { compareResults } from "../../src/bench/result/comparison.ts";
+import { compareResults } from "../../src/bench/analysis/comparison.ts";
 import { conditions } from "../../src/bench/result/conditions.ts";
 import { run } from "../report/fixture.ts";
 

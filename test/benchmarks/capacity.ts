@@ -4,7 +4,7 @@
  */
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { hadAccident } from "../../src/bench/result/accidents.ts";
+import { hadAccident } from "../../src/bench/analysis/accidents.ts";
 import { meanRatio, unpairedRatio, type Ratio } from "../../src/bench/result/interval.ts";
 import type { ResultFile, RunResult } from "../../src/bench/result/result.ts";
 import { UsageError } from "../../src/sdk/core/errors.ts";

@@ -7,7 +7,7 @@
 import { parseArgs } from "node:util";
 import { UsageError } from "../../src/sdk/core/errors.ts";
 import { resolvePlugin } from "../../src/hosts/plugins/modules.ts";
-import { hadAccident } from "../../src/bench/result/accidents.ts";
+import { hadAccident } from "../../src/bench/analysis/accidents.ts";
 import { meanRatio } from "../../src/bench/result/interval.ts";
 import type { ResultFile, RunResult } from "../../src/bench/result/result.ts";
 import { execute, ownCheckout } from "../support/checkouts.ts";

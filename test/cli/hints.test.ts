@@ -6,7 +6,7 @@ import { misplacedName, unknownCommand } from "../../src/cli/misplaced-names.ts"
 import { joinLists } from "../../src/cli/oclif.ts";
 import { planOf } from "../../src/bench/plan/plan.ts";
 import { flagsOf } from "../support/flags.ts";
-import { parseThreshold } from "../../src/bench/result/threshold.ts";
+import { parseThreshold } from "../../src/bench/analysis/threshold.ts";
 
 const parsed = (line: string) => {
   const [name, ...words] = line.split(" ");

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { setTimeout } from "node:timers/promises";
 import { afterAll, describe, expect, test } from "vitest";
-import { accidentOf } from "../../src/bench/result/accidents.ts";
+import { accidentOf } from "../../src/bench/analysis/accidents.ts";
 import type { ResultFile } from "../../src/bench/result/result.ts";
 import { freePorts } from "../../src/hosts/runtime/processes/ports.ts";
 import { until } from "../support/cluster.ts";

@@ -1,7 +1,7 @@
 /** Reads who is ahead of whom from the answers of `run` and `report`, and from `compare`. */
 import { forFigures, identified } from "../../src/bench/inputs.ts";
-import { compareResults } from "../../src/bench/result/comparison.ts";
-import { type Lead, leadOf } from "../../src/bench/result/lead.ts";
+import { compareResults } from "../../src/bench/analysis/comparison.ts";
+import { type Lead, leadOf } from "../../src/bench/analysis/lead.ts";
 import type { ResultFile, RunResult } from "../../src/bench/result/result.ts";
 import { type Answer, sentencesIn } from "../../src/report/findings/answer.ts";
 import { tailOf } from "../../src/report/findings/metrics.ts";

@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { describe, expect, onTestFinished, test } from "vitest";
 import etcd from "../../protocols/external/etcd/index.ts";
-import { adviceFor } from "../../src/bench/result/warnings.ts";
+import { adviceFor } from "../../src/bench/analysis/warnings.ts";
 import { localMembers, untilReady } from "../../src/hosts/external/members.ts";
 import { startPrograms } from "../../src/hosts/external/programs.ts";
 import { folderWith } from "../support/saved.ts";

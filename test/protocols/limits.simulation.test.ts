@@ -2,7 +2,7 @@
 // @module-tag simulation
 import { expect, test } from "vitest";
 import { planOf } from "../../src/bench/plan/plan.ts";
-import { leadOf, sampleOf } from "../../src/bench/result/lead.ts";
+import { leadOf, sampleOf } from "../../src/bench/analysis/lead.ts";
 import { flagsOf } from "../support/flags.ts";
 import { simulatedResult } from "../support/simulated-result.ts";
 import { sampled } from "../support/wide.ts";

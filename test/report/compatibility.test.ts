@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { toSvg } from "../../src/report/figures/draw.ts";
 import { csvOfTable } from "../../src/report/tables/table.ts";
 import { conditionTable, runTable, verdictTable } from "../../src/report/tables/tables.ts";
-import { compareResults } from "../../src/bench/result/comparison.ts";
+import { compareResults } from "../../src/bench/analysis/comparison.ts";
 import { exported, figuresOf, resultOf, run, sectionsOf, sourceOf } from "./fixture.ts";
 import { simulation } from "../support/kinds.ts";
 

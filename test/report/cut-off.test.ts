@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { compareResults } from "../../src/bench/result/comparison.ts";
-import { leadOf, sampleOf } from "../../src/bench/result/lead.ts";
+import { compareResults } from "../../src/bench/analysis/comparison.ts";
+import { leadOf, sampleOf } from "../../src/bench/analysis/lead.ts";
 import { longestWait } from "../../src/bench/result/metric.ts";
 import { throughputMeasure, waitMeasure } from "../../src/report/series/measures.ts";
 import { answersOf } from "../../src/report/terminal/answer.ts";

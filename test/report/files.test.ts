@@ -9,7 +9,7 @@ import { overallTables } from "../../src/report/page/page.ts";
 import { headingOf } from "../../src/report/page/sections.ts";
 import { compactTables } from "../../src/report/paper/compact-tables.ts";
 import { csvOfTable, markdownOf } from "../../src/report/tables/table.ts";
-import { pairingOf } from "../../src/bench/result/paired.ts";
+import { pairingOf } from "../../src/bench/analysis/paired.ts";
 import { toSvg } from "../../src/report/figures/draw.ts";
 import { sourceName } from "../../src/report/series/source.ts";
 import { kneeAnswer } from "../../src/report/tables/knees.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { compareResults } from "../../src/bench/result/comparison.ts";
-import { sharedCoresNote, slowCoresNote } from "../../src/bench/result/cores.ts";
-import { leadOf, sampleOf } from "../../src/bench/result/lead.ts";
+import { compareResults } from "../../src/bench/analysis/comparison.ts";
+import { sharedCoresNote, slowCoresNote } from "../../src/bench/analysis/cores.ts";
+import { leadOf, sampleOf } from "../../src/bench/analysis/lead.ts";
 import type { RunResult } from "../../src/bench/result/result.ts";
 import { spoken } from "../../src/report/figures/labels.ts";
 import { siteMeanMeasure } from "../../src/report/series/measures.ts";

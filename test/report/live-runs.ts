@@ -1,5 +1,5 @@
 /** Synthetic live runs on one machine, paired or not. */
-import { pairingOf } from "../../src/bench/result/paired.ts";
+import { pairingOf } from "../../src/bench/analysis/paired.ts";
 import type { ResultFile, RunResult } from "../../src/bench/result/result.ts";
 import { resultOf, run } from "./fixture.ts";
 

@@ -6,7 +6,7 @@ import { gunzipSync } from "node:zlib";
 import { parse } from "csv-parse/sync";
 import { describe, expect, test } from "vitest";
 import { readResult } from "../../src/bench/read-result.ts";
-import { answerFieldsOf } from "../../src/bench/result/answer-fields.ts";
+import { answerFieldsOf } from "../../src/bench/analysis/answer-fields.ts";
 import { csvOf } from "../../src/bench/result/result-csv.ts";
 import { metaOf } from "../../src/report/figures/figures.ts";
 import { overallTables, page } from "../../src/report/page/page.ts";

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test, vi } from "vitest";
-import { compareResults } from "../../src/bench/result/comparison.ts";
-import { pairedOf } from "../../src/bench/result/paired.ts";
+import { compareResults } from "../../src/bench/analysis/comparison.ts";
+import { pairedOf } from "../../src/bench/analysis/paired.ts";
 import type { RunResult } from "../../src/bench/result/result.ts";
 import { toSvg } from "../../src/report/figures/draw.ts";
 import { whyNoRatio } from "../../src/report/findings/paired.ts";

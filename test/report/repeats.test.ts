@@ -1,7 +1,7 @@
 /** Five seeds must be as easy to read as one. */
 import { expect, test } from "vitest";
 import type { RunResult } from "../../src/bench/result/result.ts";
-import { checkThresholds, parseThreshold } from "../../src/bench/result/threshold.ts";
+import { checkThresholds, parseThreshold } from "../../src/bench/analysis/threshold.ts";
 import { planOf } from "../../src/bench/plan/plan.ts";
 import { requestDiagrams } from "../../src/report/explanation/diagrams.ts";
 import { doubtFor } from "../../src/report/findings/reasons.ts";

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { byPoint } from "../../src/bench/result/comparison.ts";
-import { leadOf, sampleOf, slowCoreError } from "../../src/bench/result/lead.ts";
+import { byPoint } from "../../src/bench/analysis/comparison.ts";
+import { leadOf, sampleOf, slowCoreError } from "../../src/bench/analysis/lead.ts";
 import { csvOf } from "../../src/bench/result/result-csv.ts";
-import { warningsOf } from "../../src/bench/result/warnings.ts";
+import { warningsOf } from "../../src/bench/analysis/warnings.ts";
 import { throughputMeasure } from "../../src/report/series/measures.ts";
 import { captionPhrases } from "../../src/report/series/phrases.ts";
 import { header } from "../../src/report/terminal/header.ts";

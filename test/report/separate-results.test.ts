@@ -1,6 +1,6 @@
 /** `compare` and a report of several results must agree with the answers of the commands that made them. */
 import { describe, expect, test } from "vitest";
-import { compareResults } from "../../src/bench/result/comparison.ts";
+import { compareResults } from "../../src/bench/analysis/comparison.ts";
 import { decidingMetrics } from "../../src/bench/result/metric.ts";
 import { answersOf } from "../../src/report/terminal/answer.ts";
 import { comparisonSummary } from "../../src/report/terminal/comparison-summary.ts";

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { answerFieldsOf } from "../../src/bench/result/answer-fields.ts";
-import { flawBeside, sampleOf } from "../../src/bench/result/lead.ts";
+import { answerFieldsOf } from "../../src/bench/analysis/answer-fields.ts";
+import { flawBeside, sampleOf } from "../../src/bench/analysis/lead.ts";
 import { longestWait } from "../../src/bench/result/metric.ts";
-import { recoveredLatencyOf } from "../../src/bench/result/served.ts";
+import { recoveredLatencyOf } from "../../src/bench/analysis/served.ts";
 import { stallsAt } from "../../src/bench/run/site-service.ts";
 import { Recorder } from "../../src/cluster/measure/recorder.ts";
 import { overallTables } from "../../src/report/page/page.ts";

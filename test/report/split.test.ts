@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { compareResults } from "../../src/bench/result/comparison.ts";
+import { compareResults } from "../../src/bench/analysis/comparison.ts";
 import { answersOf } from "../../src/report/terminal/answer.ts";
 import { comparisonSummary } from "../../src/report/terminal/comparison-summary.ts";
 import { saturationSummary } from "../../src/report/terminal/saturation-summary.ts";

@@ -5,7 +5,7 @@ import { posix } from "node:path";
 const orders: Readonly<Record<string, readonly string[]>> = {
   src: ["cli", "extras", "report", "bench", "hosts", "cluster", "check", "index.ts", "sdk"],
   "src/extras": ["studies", "testing", "fuzz", "serve", "walk"],
-  "src/bench": ["api", "read-result.ts", "saturation", "sweep", "run", "inputs.ts", "plan", "result"],
+  "src/bench": ["api", "read-result.ts", "saturation", "sweep", "run", "inputs.ts", "plan", "analysis", "result"],
   "src/hosts": ["exec", "external", "runtime", "sim", "supervisor", "transport", "storage", "plugins"],
   "src/cluster": ["client", "faults", "group", "machines", "engine", "network", "measure"],
   "src/sdk": ["text", "history", "kit", "core"],

@@ -17,7 +17,7 @@ import type { CostFile } from "./cost-file.ts";
 import type { PluginUse, SubjectUse } from "./subject.ts";
 import type { HarnessOptions } from "./harness-options.ts";
 import type { RunFlags } from "./flags.ts";
-import type { Threshold } from "../result/threshold.ts";
+import type { Threshold } from "../analysis/threshold.ts";
 import { clientsOver, type LoadSettings } from "../../cluster/client/load-settings.ts";
 import type { TransactionSettings } from "../../cluster/client/transactions/settings.ts";
 import type { Workload } from "../../sdk/core/workload.ts";

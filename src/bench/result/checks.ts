@@ -38,7 +38,7 @@ export interface Checks extends Readonly<Record<Exclude<CheckName, "liveness" | 
    * earlier. Absent in a run without transactions.
    */
   readonly serializable?: CheckValue;
-  /** See bench/result/liveness.ts. Absent unless the scenario changes members or runs on partitions. */
+  /** See bench/analysis/liveness.ts. Absent unless the scenario changes members or runs on partitions. */
   readonly liveness?: CheckValue;
 }
 

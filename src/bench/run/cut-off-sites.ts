@@ -8,7 +8,7 @@ import type { Micros } from "../../sdk/core/ids.ts";
 import { layoutOf, type Plan } from "../plan/planned.ts";
 import { harnessOptionOf } from "../result/harness-option.ts";
 import { hasLeader } from "../result/leaders.ts";
-import { demandIn, faultSpansOf, type Span } from "../result/outage.ts";
+import { demandIn, faultSpansOf, type Span } from "../analysis/outage.ts";
 import type { Faults, RunResult, SiteResult } from "../result/result.ts";
 import { replicaOf, victimsOf } from "./healthy-sites.ts";
 

@@ -7,7 +7,7 @@ import { clientsOf, type Plan } from "../plan/planned.ts";
 import { decidingMetrics, hasSamplingBounds, metricNamed, negligible } from "../result/metric.ts";
 import type { RunResult } from "../result/result.ts";
 import { extremesOf, samplingOf } from "../result/sampling.ts";
-import { checkThresholds } from "../result/threshold.ts";
+import { checkThresholds } from "../analysis/threshold.ts";
 
 /**
  * A run looks at its figures many times, and ends at the first look that pleases it. So this many requests count as one

@@ -2,7 +2,7 @@
 import { type RoundTrips, sitesWith } from "../../cluster/network/round-trips.ts";
 import { nearestMajority, type Topology } from "../../cluster/network/topology.ts";
 import type { Plan } from "../plan/planned.ts";
-import { farMs } from "../result/lead.ts";
+import { farMs } from "../analysis/lead.ts";
 import type { MeasuredDistances } from "../result/prediction.ts";
 
 export const topologyFile = "topology.json";

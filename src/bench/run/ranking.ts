@@ -1,10 +1,10 @@
 /** Chooses the one command that would rank single live runs. The terminal and the page both show it. */
 import { watchFlags, withoutFlags, withoutOutput } from "../plan/arguments.ts";
 import { runDefaults } from "../plan/flags.ts";
-import { shareOfCoreFor } from "../result/cores.ts";
-import { farMs } from "../result/lead.ts";
+import { shareOfCoreFor } from "../analysis/cores.ts";
+import { farMs } from "../analysis/lead.ts";
 import type { ResultFile, RunResult } from "../result/result.ts";
-import { warned } from "../result/warning-rules.ts";
+import { warned } from "../analysis/warning-rules.ts";
 import { parseDuration } from "../../sdk/core/option.ts";
 import { quoted } from "../../sdk/text/shell.ts";
 

@@ -6,7 +6,7 @@ import { UsageError } from "../../sdk/core/errors.ts";
 import { parseNumber } from "../../sdk/core/spelling.ts";
 import { maxRate } from "../plan/plan.ts";
 import type { RunFlags } from "../plan/flags.ts";
-import { parseThreshold } from "../result/threshold.ts";
+import { parseThreshold } from "../analysis/threshold.ts";
 import type { Ramp } from "./saturate.ts";
 
 export interface RampFlags {

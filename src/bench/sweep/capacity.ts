@@ -1,6 +1,6 @@
 /** Warns about simulated sweeps over a load or a size that costs nothing there. */
 import type { Plan } from "../plan/planned.ts";
-import { freeBytes, scalingKeys, sizeKeys } from "../result/caveats.ts";
+import { freeBytes, scalingKeys, sizeKeys } from "../analysis/caveats.ts";
 import { decidingMetrics } from "../result/metric.ts";
 import type { SweepJob } from "./plan.ts";
 

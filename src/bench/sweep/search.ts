@@ -2,8 +2,8 @@
  * Chooses the loads of a sweep that has a bound on latency. Only those around the bound decide a capacity, and they depend
  * on the machine, the protocol and the values. The number of repeats stays fixed, so the search cannot bias an interval.
  */
-import { hadAccident } from "../result/accidents.ts";
-import { boundFor, curveOf, meanLatencyOf } from "../result/capacity.ts";
+import { hadAccident } from "../analysis/accidents.ts";
+import { boundFor, curveOf, meanLatencyOf } from "../analysis/capacity.ts";
 import type { RunResult } from "../result/result.ts";
 import type { SweepJob, SweepPlan } from "./plan.ts";
 import { clientsOf } from "../plan/planned.ts";

@@ -8,7 +8,7 @@ import { transactionModels } from "../../check/serializability/models.ts";
 import { UsageError } from "../../sdk/core/errors.ts";
 import { millisecond } from "../../sdk/core/ids.ts";
 import type { ResultFile } from "../../bench/result/result.ts";
-import { stalenessOf } from "../../bench/result/skipped-checks.ts";
+import { stalenessOf } from "../../bench/analysis/skipped-checks.ts";
 import { linesOf } from "../../sdk/text/file.ts";
 import type { ProgressLine } from "../progress.ts";
 

@@ -1,7 +1,7 @@
 /** The figures of latency at each site: a bar for the median, a mark for the mean, a whisker to the p99, and the network's lower bound. */
 import type { TopLevelSpec } from "vega-lite";
 import type { LatencySummary } from "../../cluster/measure/latency.ts";
-import { hadAccident } from "../../bench/result/accidents.ts";
+import { hadAccident } from "../../bench/analysis/accidents.ts";
 import type { RunResult, SiteResult } from "../../bench/result/result.ts";
 import { median } from "../../bench/result/interval.ts";
 import { pointsOf, runsAt } from "../findings/points.ts";

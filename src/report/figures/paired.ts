@@ -1,7 +1,7 @@
 /** Draws the figures of paired runs: ratios to the first protocol with their intervals, around a line at 1. */
 import type { TopLevelSpec } from "vega-lite";
-import { isGeneratorLimited } from "../../bench/result/caveats.ts";
-import { isOffered } from "../../bench/result/lead.ts";
+import { isGeneratorLimited } from "../../bench/analysis/caveats.ts";
+import { isOffered } from "../../bench/analysis/lead.ts";
 import { type Capacities, estimateOf } from "../findings/capacity.ts";
 import { nounOf, type PairedMeasure, knownRatioOf, relativesOf, verdictText } from "../findings/paired.ts";
 import { pointsOf } from "../findings/points.ts";

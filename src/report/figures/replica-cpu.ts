@@ -1,6 +1,6 @@
 /** The figure of each replica's CPU use under `--replica-cpu`. It shows whether a protocol spreads its work. */
 import type { TopLevelSpec } from "vega-lite";
-import { loadKeys } from "../../bench/result/caveats.ts";
+import { loadKeys } from "../../bench/analysis/caveats.ts";
 import { nodeNameIn } from "../../bench/result/partitions.ts";
 import { byPanel, panelFor, pointsOf, runsAt, withoutAccidents } from "../findings/points.ts";
 import { distinct } from "../../sdk/core/lists.ts";

@@ -1,6 +1,6 @@
 /** The figure of latency over throughput, for sweeps that raise the load. */
 import type { TopLevelSpec } from "vega-lite";
-import { loadKeys } from "../../bench/result/caveats.ts";
+import { loadKeys } from "../../bench/analysis/caveats.ts";
 import { figure, hover, spreadText, sweptPosition } from "./hover.ts";
 import { distinct } from "../../sdk/core/lists.ts";
 import { keysIn, thinned } from "../series/excerpt.ts";

@@ -1,7 +1,7 @@
 /** The bars of a sweep over two settings. The first groups them, the second colours them, and each protocol has a panel. */
 import type { TopLevelSpec } from "vega-lite";
 import { cutOffIn, longestWait } from "../../bench/result/metric.ts";
-import { outageIn } from "../../bench/result/outage.ts";
+import { outageIn } from "../../bench/analysis/outage.ts";
 import { captionOfWaits } from "../findings/outages.ts";
 import { pointsOf } from "../findings/points.ts";
 import { hasFewValues, seriesByValue } from "../series/coloured.ts";

@@ -1,7 +1,7 @@
 /** Words the warnings of runs for people: what happened, in which runs, and what to do. */
-import { type NamedRuns, scopeOf } from "../../bench/result/caveats.ts";
+import { type NamedRuns, scopeOf } from "../../bench/analysis/caveats.ts";
 import type { RunResult } from "../../bench/result/result.ts";
-import { adviceFor } from "../../bench/result/warnings.ts";
+import { adviceFor } from "../../bench/analysis/warnings.ts";
 import { capitalized } from "./words.ts";
 
 /** Returns one text for each distinct warning among the rules that `rulesOf` gives for each run. */

@@ -1,6 +1,6 @@
 /** Answers a sweep over clients that has a bound on latency: it gives each capacity as a ratio to that of the best leader. */
-import { boundFor, type Capacity, compareCapacities } from "../../bench/result/capacity.ts";
-import { isLackOfCpu } from "../../bench/result/lead.ts";
+import { boundFor, type Capacity, compareCapacities } from "../../bench/analysis/capacity.ts";
+import { isLackOfCpu } from "../../bench/analysis/lead.ts";
 import { distinct } from "../../sdk/core/lists.ts";
 import { throughputMeasure } from "../series/measures.ts";
 import type { Note } from "../series/notes.ts";

@@ -1,7 +1,7 @@
 /** The note below a section's title that explains which statistics its findings use, and what counts as a tie. */
-import { betweenRegions, hadSlowCores, notable, shownByOne, slowCoreError } from "../../bench/result/lead.ts";
+import { betweenRegions, hadSlowCores, notable, shownByOne, slowCoreError } from "../../bench/analysis/lead.ts";
 import { negligible } from "../../bench/result/metric.ts";
-import type { PairedRun } from "../../bench/result/paired-ratio.ts";
+import type { PairedRun } from "../../bench/analysis/paired-ratio.ts";
 import { percent } from "../../bench/result/percent.ts";
 import { sitesDiffer, throughputMeasure } from "../series/measures.ts";
 import { averaged, haveShares } from "../series/names.ts";

@@ -1,6 +1,6 @@
 /** Finds the points of a sweep at which one series falls behind another, and puts them into words. */
-import { isGeneratorLimited, loadKeys } from "../../bench/result/caveats.ts";
-import { leadOf } from "../../bench/result/lead.ts";
+import { isGeneratorLimited, loadKeys } from "../../bench/analysis/caveats.ts";
+import { leadOf } from "../../bench/analysis/lead.ts";
 import { distinct } from "../../sdk/core/lists.ts";
 import { spread, type Spread } from "../series/spread.ts";
 import { valuesNamed, valueWord } from "../series/spoken.ts";

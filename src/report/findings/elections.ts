@@ -1,5 +1,5 @@
 /** Says who won the elections that followed faults. */
-import { winnersOf } from "../../bench/result/elections.ts";
+import { winnersOf } from "../../bench/analysis/elections.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import type { Finding } from "./finding.ts";
 import { at, type Point, seriesAt } from "./points.ts";

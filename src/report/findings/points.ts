@@ -1,5 +1,5 @@
 /** The points at which series are compared, and the words that name a set of them. */
-import { rankable } from "../../bench/result/accidents.ts";
+import { rankable } from "../../bench/analysis/accidents.ts";
 import { cached } from "../series/cached.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import { distinct } from "../../sdk/core/lists.ts";

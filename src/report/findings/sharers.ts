@@ -1,5 +1,5 @@
 /** Finds the series that share the win of a plan's pair. Only the pair decides where a stretch of points ends. */
-import { leadOf } from "../../bench/result/lead.ts";
+import { leadOf } from "../../bench/analysis/lead.ts";
 import { type Contender, isAhead, medians, type Standing } from "./rank.ts";
 import { lookEqual } from "./words.ts";
 

@@ -1,6 +1,6 @@
 /** Says in sentences what the checks have shown of runs in which none failed. It claims only what a run has checked. */
 import type { RunResult } from "../../bench/result/result.ts";
-import { stalenessOf } from "../../bench/result/skipped-checks.ts";
+import { stalenessOf } from "../../bench/analysis/skipped-checks.ts";
 import type { CheckName } from "../../check/violation.ts";
 import { distinct } from "../../sdk/core/lists.ts";
 import { number } from "../text.ts";

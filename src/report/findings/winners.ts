@@ -1,5 +1,5 @@
 /** Writes a cell of the map of winners, for the table and for the figure. */
-import { isGeneratorLimited } from "../../bench/result/caveats.ts";
+import { isGeneratorLimited } from "../../bench/analysis/caveats.ts";
 import { tooClose } from "../series/names.ts";
 import { leadIn, reasonsIn, type Standing } from "./rank.ts";
 import { undecidedText } from "./reasons.ts";

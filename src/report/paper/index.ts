@@ -19,7 +19,7 @@ import { fitsPage, toPdf } from "./pdf.ts";
 import { paperFilesIn, sampleOf } from "./sample.ts";
 import { latexOf } from "./tabular.ts";
 import { forFigures } from "../../bench/inputs.ts";
-import { caveatsIn } from "../../bench/result/caveats.ts";
+import { caveatsIn } from "../../bench/analysis/caveats.ts";
 import { distinct } from "../../sdk/core/lists.ts";
 import { replaceFile } from "../../sdk/text/replace-file.ts";
 

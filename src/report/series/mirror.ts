@@ -1,5 +1,5 @@
 /** Recognizes a throughput that says nothing beyond the latency, and that a reader could mistake for a capacity. */
-import { waitsForDistances } from "../../bench/result/lead.ts";
+import { waitsForDistances } from "../../bench/analysis/lead.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import type { Measure } from "./measures.ts";
 

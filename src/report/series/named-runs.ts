@@ -1,5 +1,5 @@
 /** Groups runs under the names that an output gives them. */
-import type { NamedRuns } from "../../bench/result/caveats.ts";
+import type { NamedRuns } from "../../bench/analysis/caveats.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import { namer, type Setting } from "./setting.ts";
 

@@ -1,5 +1,5 @@
 /** Keeps track of which runs took turns with each other, and says so in captions and in the terminal. */
-import type { PairedRun } from "../../bench/result/paired-ratio.ts";
+import type { PairedRun } from "../../bench/analysis/paired-ratio.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import type { Source } from "./source.ts";
 

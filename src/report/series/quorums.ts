@@ -1,5 +1,5 @@
 /** Points out leaders that ask all followers beside protocols that ask only a quorum. */
-import { hasFreeMessages, type NamedRuns } from "../../bench/result/caveats.ts";
+import { hasFreeMessages, type NamedRuns } from "../../bench/analysis/caveats.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import { distinct } from "../../sdk/core/lists.ts";
 import { list } from "../findings/words.ts";

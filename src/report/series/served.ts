@@ -1,8 +1,8 @@
 /** Says how many sites a series served while a fault lasted. Answers, tables and figures share these words. */
-import { isDegraded } from "../../bench/result/degraded.ts";
-import { faultSpansOf } from "../../bench/result/outage.ts";
+import { isDegraded } from "../../bench/analysis/degraded.ts";
+import { faultSpansOf } from "../../bench/analysis/outage.ts";
 import type { RunResult } from "../../bench/result/result.ts";
-import { isStopped, servedAll, servedIn, serviceIn } from "../../bench/result/served.ts";
+import { isStopped, servedAll, servedIn, serviceIn } from "../../bench/analysis/served.ts";
 import { rangeText } from "../../sdk/core/lists.ts";
 
 /**

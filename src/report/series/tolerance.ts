@@ -1,5 +1,5 @@
 /** Shows how many failures each series tolerates, where that makes a comparison unequal. */
-import { type NamedRuns, scopeOf } from "../../bench/result/caveats.ts";
+import { type NamedRuns, scopeOf } from "../../bench/analysis/caveats.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import { distinct } from "../../sdk/core/lists.ts";
 import type { Note } from "./notes.ts";

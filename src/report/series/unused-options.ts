@@ -1,6 +1,6 @@
 /** Names the options that had no effect, and keeps them out of the conditions and sentences of an answer. */
 import { formerNeeds, isUnused, unusedAmong } from "../../bench/plan/unused-options.ts";
-import { type NamedRuns, noteOn } from "../../bench/result/caveats.ts";
+import { type NamedRuns, noteOn } from "../../bench/analysis/caveats.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import { distinct } from "../../sdk/core/lists.ts";
 import { withoutOwner } from "../../sdk/core/setting.ts";

@@ -1,6 +1,6 @@
 /** Says what the longest wait leaves out, and what it includes. Answers, tables and figures share these sentences. */
 import { cutOffIn, waitedSitesIn } from "../../bench/result/metric.ts";
-import { outageIn } from "../../bench/result/outage.ts";
+import { outageIn } from "../../bench/analysis/outage.ts";
 import type { RunResult, SiteResult } from "../../bench/result/result.ts";
 import { rangeText } from "../../sdk/core/lists.ts";
 import { duration } from "../text.ts";

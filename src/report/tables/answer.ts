@@ -1,6 +1,6 @@
 /** The tables of an answer: one metric for each series and point, or the winners of each point. */
 import { isStall } from "../../bench/result/metric.ts";
-import { servedShareOf, unservedIn } from "../../bench/result/served.ts";
+import { servedShareOf, unservedIn } from "../../bench/analysis/served.ts";
 import { mean } from "../../sdk/core/lists.ts";
 import { captionOfMarks, keyOfMarks, markOf, marks } from "../findings/marks.ts";
 import { type Metric, nounInTable } from "../findings/metrics.ts";

@@ -1,9 +1,9 @@
 /** The small table that opens the report of a ramp: the highest rate that each protocol sustained. */
-import { accidentsText } from "../../bench/result/accidents.ts";
-import { unmeasurable } from "../../bench/result/lead.ts";
+import { accidentsText } from "../../bench/analysis/accidents.ts";
+import { unmeasurable } from "../../bench/analysis/lead.ts";
 import { metricNamed } from "../../bench/result/metric.ts";
 import type { ResultFile } from "../../bench/result/result.ts";
-import { sparedKinds } from "../../bench/result/spared.ts";
+import { sparedKinds } from "../../bench/analysis/spared.ts";
 import { clientLimitOf } from "../../bench/saturation/rule.ts";
 import { doubtFor, doubtText, remedy } from "../findings/reasons.ts";
 import { list } from "../findings/words.ts";

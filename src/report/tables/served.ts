@@ -1,9 +1,9 @@
 /** The tables of an answer that say whom each series served during a fault, and how fast once it had recovered. */
-import { shownRepeats } from "../../bench/result/accidents.ts";
+import { shownRepeats } from "../../bench/analysis/accidents.ts";
 import { median } from "../../bench/result/interval.ts";
-import { outageIn, unservedSites } from "../../bench/result/outage.ts";
+import { outageIn, unservedSites } from "../../bench/analysis/outage.ts";
 import type { RunResult, SiteResult } from "../../bench/result/result.ts";
-import { isStopped, recoveredLatencyOf, servedAll, servedShareOf, unservedIn } from "../../bench/result/served.ts";
+import { isStopped, recoveredLatencyOf, servedAll, servedShareOf, unservedIn } from "../../bench/analysis/served.ts";
 import { distinct, mean, rangeText } from "../../sdk/core/lists.ts";
 import { affected, type Point, runsAt, seriesAt, withPanels } from "../findings/points.ts";
 import { formatOf, phrase } from "../findings/words.ts";

@@ -1,8 +1,8 @@
 /** Sums up the checks in one line, or in one for each group of protocols whose verdicts differ. */
-import { lostQuorum } from "../../bench/result/accidents.ts";
+import { lostQuorum } from "../../bench/analysis/accidents.ts";
 import type { RunResult } from "../../bench/result/result.ts";
-import { skippedChecks } from "../../bench/result/skipped-checks.ts";
-import { withoutRule } from "../../bench/result/warning-rules.ts";
+import { skippedChecks } from "../../bench/analysis/skipped-checks.ts";
+import { withoutRule } from "../../bench/analysis/warning-rules.ts";
 import { shownBy } from "../findings/shown.ts";
 import { checksThat, checkTitle, failedTitle, isBaseline, isConclusive, needsSimulator } from "../verdict.ts";
 import { violations } from "./summary.ts";

@@ -5,7 +5,7 @@ import { afterAll, describe, expect, test } from "vitest";
 import { refuseConnections } from "../../../src/bench/plan/connections.ts";
 import { runDefaults, withNeededFlags } from "../../../src/bench/plan/flags.ts";
 import { planOf } from "../../../src/bench/plan/plan.ts";
-import { compareResults } from "../../../src/bench/result/comparison.ts";
+import { compareResults } from "../../../src/bench/analysis/comparison.ts";
 import { conditions } from "../../../src/bench/result/conditions.ts";
 import { planSweep } from "../../../src/bench/sweep/plan.ts";
 import { briefPhrases } from "../../../src/report/series/phrases.ts";

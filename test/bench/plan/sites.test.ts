@@ -10,7 +10,7 @@ import { replayOf } from "../../../src/bench/plan/replay.ts";
 import { topologyNames } from "../../../src/bench/plan/topology.ts";
 import { ageOf } from "../../../src/bench/result/topology-age.ts";
 import { conditions } from "../../../src/bench/result/conditions.ts";
-import { compareResults } from "../../../src/bench/result/comparison.ts";
+import { compareResults } from "../../../src/bench/analysis/comparison.ts";
 import { run } from "../../report/fixture.ts";
 import { flagsOf } from "../../support/flags.ts";
 import { saved } from "../../support/saved.ts";

@@ -1,9 +1,9 @@
 // @module-tag simulation
 import { expect, test } from "vitest";
 import { planOf } from "../../../src/bench/plan/plan.ts";
-import { sampleOf } from "../../../src/bench/result/lead.ts";
+import { sampleOf } from "../../../src/bench/analysis/lead.ts";
 import { cutOffIn, metricNamed } from "../../../src/bench/result/metric.ts";
-import { outageIn, unservedSites } from "../../../src/bench/result/outage.ts";
+import { outageIn, unservedSites } from "../../../src/bench/analysis/outage.ts";
 import { includesTimeout } from "../../../src/report/series/waits.ts";
 import { flagsOf } from "../../support/flags.ts";
 import { saved } from "../../support/saved.ts";

@@ -1,7 +1,7 @@
 /** Gives the rule for a run's length latencies of known distributions. */
 import { expect, test } from "vitest";
 import { planOf } from "../../../src/bench/plan/plan.ts";
-import { parseThreshold } from "../../../src/bench/result/threshold.ts";
+import { parseThreshold } from "../../../src/bench/analysis/threshold.ts";
 import { isInDoubt } from "../../../src/bench/run/doubt.ts";
 import { createHistogram } from "../../../src/cluster/measure/histograms.ts";
 import { merged } from "../../../src/cluster/measure/latency.ts";

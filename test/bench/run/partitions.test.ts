@@ -12,7 +12,7 @@ import { planSweep, sweepJobs } from "../../../src/bench/sweep/plan.ts";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import { plainFigures } from "../../../src/report/figures/figures.ts";
 import { plainSettings } from "../../../src/report/series/families.ts";
-import { compareResults } from "../../../src/bench/result/comparison.ts";
+import { compareResults } from "../../../src/bench/analysis/comparison.ts";
 import { csvOf } from "../../../src/bench/result/result-csv.ts";
 import { flagsOf } from "../../support/flags.ts";
 import { simulatedResult } from "../../support/simulated-result.ts";

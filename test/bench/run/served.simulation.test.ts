@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import { runsOf } from "../../../src/bench/plan/planned.ts";
 import { resultText } from "../../../src/bench/result/result-text.ts";
-import { isStopped, recoveredLatencyOf } from "../../../src/bench/result/served.ts";
+import { isStopped, recoveredLatencyOf } from "../../../src/bench/analysis/served.ts";
 import simulateTask from "../../../src/bench/run/simulate-task.ts";
 import { servedText } from "../../../src/report/series/served.ts";
 import { mean } from "../../../src/sdk/core/lists.ts";

@@ -11,10 +11,10 @@ import { planSweep } from "../../../src/bench/sweep/plan.ts";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import { sections } from "../../../src/report/page/sections.ts";
 import { transactionTable } from "../../../src/report/tables/parts.ts";
-import { compareResults } from "../../../src/bench/result/comparison.ts";
+import { compareResults } from "../../../src/bench/analysis/comparison.ts";
 import { csvOf } from "../../../src/bench/result/result-csv.ts";
 import type { ResultFile, RunResult } from "../../../src/bench/result/result.ts";
-import { checkThresholds, parseThreshold } from "../../../src/bench/result/threshold.ts";
+import { checkThresholds, parseThreshold } from "../../../src/bench/analysis/threshold.ts";
 import { flagsOf } from "../../support/flags.ts";
 import { simulatedResult } from "../../support/simulated-result.ts";
 

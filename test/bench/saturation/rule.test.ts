@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { planAt } from "../../../src/bench/saturation/saturate.ts";
 import { rampOf } from "../../../src/bench/saturation/ramp.ts";
 import { brokenBy, clientLimitOf, ruleText } from "../../../src/bench/saturation/rule.ts";
-import { parseThreshold } from "../../../src/bench/result/threshold.ts";
+import { parseThreshold } from "../../../src/bench/analysis/threshold.ts";
 import type { OpenLoopResult, RunResult } from "../../../src/bench/result/result.ts";
 import { flagsOf } from "../../support/flags.ts";
 import { noLatency, run } from "../../report/fixture.ts";

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import type { RunFlags } from "../../../src/bench/plan/flags.ts";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import type { Plan } from "../../../src/bench/plan/planned.ts";
-import { leadOf, notable } from "../../../src/bench/result/lead.ts";
+import { leadOf, notable } from "../../../src/bench/analysis/lead.ts";
 import { planSweep } from "../../../src/bench/sweep/plan.ts";
 import { latencies, throughput } from "../../../src/report/findings/metrics.ts";
 import { contenders, isAhead, isBetter } from "../../../src/report/findings/rank.ts";

@@ -5,7 +5,7 @@ import raft from "../../../protocols/raft/index.ts";
 import { Liveness } from "../../../src/cluster/faults/liveness.ts";
 import { majorities, type Quorums } from "../../../src/cluster/faults/quorums.ts";
 import { verdictOf } from "../../../src/check/violation.ts";
-import { livenessOf } from "../../../src/bench/result/liveness.ts";
+import { livenessOf } from "../../../src/bench/analysis/liveness.ts";
 import type { Faults } from "../../../src/bench/result/result.ts";
 import { delayingChanges } from "./delaying-changes.ts";
 import { simulation } from "../../support/kinds.ts";

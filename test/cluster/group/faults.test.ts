@@ -7,7 +7,7 @@ import { checkLinearizability, kv } from "../../../src/check/index.ts";
 import { verdictOf } from "../../../src/check/violation.ts";
 import { RecordedHistory } from "../../../src/check/recorded-history.ts";
 import { faultsOf } from "../../../src/bench/result/faults.ts";
-import { livenessOf } from "../../../src/bench/result/liveness.ts";
+import { livenessOf } from "../../../src/bench/analysis/liveness.ts";
 import { simulate } from "../../../src/hosts/sim/simulation.ts";
 import { simulation } from "../../support/kinds.ts";
 import { sampled } from "../../support/wide.ts";

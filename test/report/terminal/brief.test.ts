@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import type { RunResult, Warning, WarningRule } from "../../../src/bench/result/result.ts";
 import { markdownFindings } from "../../../src/report/page/findings-markdown.ts";
 import { briefVerdict } from "../../../src/report/terminal/brief-verdict.ts";
-import { rules } from "../../../src/bench/result/warnings.ts";
+import { rules } from "../../../src/bench/analysis/warnings.ts";
 import { briefWarnings } from "../../../src/report/terminal/brief-warnings.ts";
 import { briefSummary } from "../../../src/report/terminal/brief.ts";
 import { marginCell } from "../../../src/report/terminal/medians.ts";

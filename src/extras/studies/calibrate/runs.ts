@@ -1,5 +1,5 @@
 /** Runs the points of a calibration, live and simulated. */
-import { hadAccident } from "../../../bench/result/accidents.ts";
+import { hadAccident } from "../../../bench/analysis/accidents.ts";
 import { mean } from "../../../sdk/core/lists.ts";
 import type { RunResult } from "../../../bench/result/result.ts";
 import { jobsOf, runExperiment } from "../../../bench/run/experiment.ts";

@@ -1,5 +1,5 @@
 /** The constants of `rank`. The margin within which two choices do about as well is `notable` in `lead.ts`. */
-import { notable } from "../../../bench/result/lead.ts";
+import { notable } from "../../../bench/analysis/lead.ts";
 import { negligible } from "../../../bench/result/metric.ts";
 
 export const constants = {

@@ -1,5 +1,5 @@
 /** Decides which of several choices `rank` prefers. The search, the simulations and the advice all ask this file. */
-import { notable } from "../../../bench/result/lead.ts";
+import { notable } from "../../../bench/analysis/lead.ts";
 import type { RunResult } from "../../../bench/result/result.ts";
 
 /** A target is `open` if the sampling error of a run reaches across its bound. Without a target, every reply meets it. */

@@ -1,5 +1,5 @@
 /** Decides which lines of a ranking are recommended, and why. `advice.ts` puts that into words. */
-import { unmeasurable } from "../../../bench/result/lead.ts";
+import { unmeasurable } from "../../../bench/analysis/lead.ts";
 import { metricNamed } from "../../../bench/result/metric.ts";
 import { type Doubt, doubtFor } from "../../../report/findings/reasons.ts";
 import { isClearlyBelow, type Group } from "./groups.ts";

@@ -1,7 +1,7 @@
 /** Finds the region whose loss costs a choice the most, by simulating the cluster without each of its regions. */
 import { regionDown } from "../../../bench/plan/regions.ts";
 import type { RunResult } from "../../../bench/result/result.ts";
-import { checkThresholds } from "../../../bench/result/threshold.ts";
+import { checkThresholds } from "../../../bench/analysis/threshold.ts";
 import { distinct } from "../../../sdk/core/lists.ts";
 import { type Candidate, withEachLeader } from "./candidates.ts";
 import { constants } from "./constants.ts";

@@ -1,9 +1,9 @@
 /** Holds a choice against the thresholds. Closed forms only guide the search, and a run gives the verdict. */
-import { notable } from "../../../bench/result/lead.ts";
+import { notable } from "../../../bench/analysis/lead.ts";
 import { metricNamed, worstSite } from "../../../bench/result/metric.ts";
 import type { RunResult, ThresholdVerdict } from "../../../bench/result/result.ts";
 import { extremesOf } from "../../../bench/result/sampling.ts";
-import { checkThresholds, parseThreshold, type Threshold } from "../../../bench/result/threshold.ts";
+import { checkThresholds, parseThreshold, type Threshold } from "../../../bench/analysis/threshold.ts";
 import type { Verdict } from "./preference.ts";
 import type { Latency, Statistic } from "./row.ts";
 

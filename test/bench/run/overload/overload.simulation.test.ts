@@ -2,7 +2,7 @@
 // @module-tag simulation
 import { expect, test } from "vitest";
 import { planOf } from "../../../../src/bench/plan/plan.ts";
-import { skipOf } from "../../../../src/bench/result/skipped-checks.ts";
+import { skipOf } from "../../../../src/bench/analysis/skipped-checks.ts";
 import { flagsOf } from "../../../support/flags.ts";
 import { simulatedResult } from "../../../support/simulated-result.ts";
 import { wide } from "../../../support/wide.ts";

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import type { RunFlags } from "../../../../src/bench/plan/flags.ts";
 import { siteChoiceOf } from "../../../../src/bench/plan/site-choice.ts";
 import type { RunResult } from "../../../../src/bench/result/result.ts";
-import { checkThresholds, parseThreshold } from "../../../../src/bench/result/threshold.ts";
+import { checkThresholds, parseThreshold } from "../../../../src/bench/analysis/threshold.ts";
 import type { Job } from "../../../../src/bench/run/job.ts";
 import { preferred } from "../../../../src/extras/studies/rank/preference.ts";
 import { rank } from "../../../../src/extras/studies/rank/rank.ts";

@@ -1,0 +1,35 @@
+/** The record that defines each rule of a warning. */
+import type { RunResult, Warning } from "../result/result.ts";
+
+type Text<Subject> = string | ((subject: Subject) => string);
+
+/** Each of these becomes a sentence. */
+export type Advice = readonly [happened: string, remedy: string];
+
+export interface Rule<Observed = never> {
+  /** Returns what was observed together with the rule's condition, or null if there is nothing to report. */
+  readonly detail: (run: Observed) => string | null;
+  /** Returns the flags or commands that would help, if only the run knows them. The warning stores them for `advice`. */
+  readonly flags?: (run: Observed) => readonly string[];
+  /** People read this first, in the terminal and on the page. */
+  readonly advice?: Advice | ((run: RunResult) => Advice);
+  /** Figures and tables carry this, also in CSV. Rules about checks or cleanup have none, and the generator has a note of its own. */
+  readonly caveat?: Text<readonly RunResult[]>;
+  /** After noise only repeats can show a difference, and a run with an accident is not ranked. */
+  readonly effect?: "noise" | "accident";
+  /** The warning is left out where it has one of these causes, because its advice would be wrong. */
+  readonly symptomOf?: readonly ("accident" | "ramp")[];
+}
+
+/** A short summary names only the flag, and a warning's detail adds the rest. */
+export interface Remedy {
+  readonly flag: string;
+  readonly rest: string;
+}
+
+export const withoutRule = ({ detail }: Warning): string => detail.replace(/ \(rule: .*\)$/, "");
+
+export const textOf = <Subject>(text: Text<Subject> | undefined, subject: Subject): string | undefined =>
+  typeof text === "function" ? text(subject) : text;
+
+export const warned = ({ warnings }: RunResult, name: string): boolean => warnings.some(({ rule }) => rule === name);
