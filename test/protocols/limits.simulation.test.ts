@@ -2,6 +2,8 @@
 // @module-tag simulation
 import { expect, test } from "vitest";
 import { planOf } from "../../src/bench/plan/plan.ts";
+import { sentencesIn } from "../../src/report/findings/answer.ts";
+import { answersOf } from "../../src/report/terminal/answer.ts";
 import { leadOf, sampleOf } from "../../src/bench/analysis/lead.ts";
 import { flagsOf } from "../support/flags.ts";
 import { simulatedResult } from "../support/simulated-result.ts";
@@ -41,10 +43,23 @@ sampled(test, [
   expect((await resultOf(protocol, {})).limit.by).toBe("latency");
 });
 
-test("a run that meets a bound is not ranked, unlike one whose fast path is turned off", async () => {
+test("a run that meets a bound is not behind, unlike one whose fast path is turned off", async () => {
   const measure = { name: "response.mean", unit: "ms", better: "less", of: (run) => run.latencyMs.response.mean };
   const sampleWith = async (slots) => sampleOf(measure, [await resultOf("curp", { set: [`witnessSlots=${slots}`] })]);
   const free = await sampleWith(1000);
   expect(leadOf(free, await sampleWith(2))).toMatchObject({ kind: "undecided", reason: "bound" });
   expect(leadOf(free, await sampleWith(0))).toMatchObject({ kind: "ahead" });
+});
+
+test("a run that meets a bound does not take the verdict from the others, and the answer says why it may be the best", async () => {
+  const flags = [
+    [1000, "Free"],
+    [2, "Bound"],
+    [0, "Off"],
+  ];
+  const runs = [];
+  for (const [slots, title] of flags)
+    runs.push({ ...(await resultOf("curp", { set: [`witnessSlots=${slots}`] })), protocol: title, title });
+  const [{ text }] = answersOf({ schema: "paxbench.result/1", runs }).flatMap(sentencesIn);
+  expect(text).toMatch(/^Free or Bound has the lowest mean latency.* less than Off; .* met its bound/);
 });

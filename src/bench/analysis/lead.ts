@@ -28,15 +28,14 @@ import { mean } from "../../sdk/core/lists.ts";
 /** A series with a flaw may look better than it is, so it can be behind another but never ahead. */
 type Flaw = "shedLoad" | "failedCheck" | "spared" | "cutOff";
 
-/** A series with one of these warnings in all runs may look worse than it is, so it can be ahead, but neither behind nor level. */
-const cpuWarnings = ["share", "generator"] as const;
+/** A series with one of these may look worse than it is, so it can be ahead, but neither behind nor level. */
+const handicaps = ["share", "generator", "bound"] as const;
 
 export type Reason =
   | Flaw
-  | (typeof cpuWarnings)[number]
+  | (typeof handicaps)[number]
   | FaultDoubt
   | "accident"
-  | "bound"
   | "singleRun"
   | "noise"
   | "slowCores"
@@ -164,12 +163,13 @@ function keptMoreSites(runs: readonly RunResult[], others: readonly RunResult[])
 
 const healthyUnservedIn = (run: RunResult): number => unservedIn(run).filter(({ healthy }) => healthy).length;
 
-export const isLackOfCpu = (reason: string | null | undefined): boolean => cpuWarnings.some((one) => one === reason);
+export const isHandicap = (reason: string | null | undefined): boolean => handicaps.some((one) => one === reason);
 
 const cpuWarningOf = (run: RunResult) =>
   warned(run, "share") ? "share" : isGeneratorLimited(run) ? "generator" : null;
 
-function lackOfCpu({ runs }: Sample): Reason | null {
+function handicapOf({ runs }: Sample): Reason | null {
+  if (runs.some(({ limit }) => limit?.by === "protocol")) return "bound";
   const all = runs.map(cpuWarningOf);
   return all.includes(null) ? null : (all[0] ?? null);
 }
@@ -197,20 +197,19 @@ interface Evidence {
 /** These leave a comparison undecided. The first that applies counts, because the remedies of the later ones would not help. */
 const reasonsAgainstVerdict: readonly ((evidence: Evidence) => Reason | false | null)[] = [
   ({ runs }) => runs.some(hadAccident) && "accident",
-  ({ runs }) => runs.some(({ limit }) => limit?.by === "protocol") && "bound",
   ({ modelDoubt, measure, runs }) => modelDoubt === "pipes" && !isOffered(measure, runs) && "pipes",
   ({ better, worse }) => better.flaw === null && flawBeside(better, [worse]),
   ({ faultDoubt }) => faultDoubt,
   ({ measure, runs }) => measure.name.endsWith("mean") && runs.some(hadElection) && "outage",
   ({ isPaired, byValue }) =>
     !isPaired && byValue.some(({ isNoisy, runs }) => isNoisy && runs.length === 1) && "singleRun",
-  // A flaw of the worse series, or a lack of CPU time in the better one, only makes a lead that is shown more certain.
+  // A flaw of the worse series, or a handicap of the better one, only makes a lead that is shown more certain.
   (evidence) => {
     const [low, high] = evidence.byValue;
     return showsLead(evidence) ? evidence.better.flaw : (flawBeside(low, [high]) ?? flawBeside(high, [low]));
   },
-  ({ worse }) => lackOfCpu(worse),
-  (evidence) => !showsLead(evidence) && lackOfCpu(evidence.better),
+  ({ worse }) => handicapOf(worse),
+  (evidence) => !showsLead(evidence) && handicapOf(evidence.better),
   ({ modelDoubt }) => modelDoubt === "unmeasured" && "unmeasured",
   // The remaining ones still allow a tie.
   ({ isLevel, measure, runs }) => !isLevel && isOffered(measure, runs) && "offered",

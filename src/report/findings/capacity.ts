@@ -1,6 +1,6 @@
 /** Answers a sweep over clients that has a bound on latency: it gives each capacity as a ratio to that of the best leader. */
 import { boundFor, type Capacity, compareCapacities } from "../../bench/analysis/capacity.ts";
-import { isLackOfCpu } from "../../bench/analysis/lead.ts";
+import { isHandicap } from "../../bench/analysis/lead.ts";
 import { distinct } from "../../sdk/core/lists.ts";
 import { throughputMeasure } from "../series/measures.ts";
 import type { Note } from "../series/notes.ts";
@@ -106,7 +106,7 @@ function compared(all: readonly Capacity[]): string {
   const runs = all.flatMap((one) => one.runs);
   const whyOpen = ({ lead: { reason } }: Capacity): string => {
     const doubt = doubtFor(reason!, runs);
-    return isLackOfCpu(reason) ? ` (${doubtText(doubt)})` : reason === "singleRun" ? ` (${doubt.verdict})` : "";
+    return isHandicap(reason) ? ` (${doubtText(doubt)})` : reason === "singleRun" ? ` (${doubt.verdict})` : "";
   };
   const parts = [
     ...apart.map(
