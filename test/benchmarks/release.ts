@@ -1,23 +1,45 @@
 /**
  * Compares this checkout with another one outside the basket: `npm run bench -- release CLONE`, where CLONE has had its `npm ci`. Runs over TCP
- * are paired, simulations run at once, and whole commands alternate. Ratios are of runs of the same round.
+ * are paired, simulations run at once, and whole commands alternate. Ratios are of runs of the same round. `--answers` ends
+ * after the first table, which needs only one round.
  */
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
+import { median } from "../../src/bench/result/interval.ts";
 import { spreadName } from "../../src/report/series/spread.ts";
 import { createRandom } from "../../src/sdk/core/random.ts";
-import { execute, otherCheckout, ownCheckout } from "../support/checkouts.ts";
+import { cpuSecondsOf, execute, otherCheckout, ownCheckout } from "../support/checkouts.ts";
 import { runPaired, type Speed } from "../support/paired-checkouts.ts";
 import { meanRatioText, ratioLegend, roundsOf, spreadText } from "../support/rounds.ts";
 import { ratesOf } from "../support/simulator-rates.ts";
 
 const { values: flags, positionals } = parseArgs({
-  options: { rounds: { type: "string", default: "3" } },
+  options: { rounds: { type: "string", default: "3" }, answers: { type: "boolean" } },
   allowPositionals: true,
 });
 const [own, other] = [ownCheckout, otherCheckout("release", positionals)];
-const rounds = roundsOf(flags.rounds, 2);
+const rounds = roundsOf(flags.rounds, flags.answers ? 1 : 2);
+
+/** The simulated answers that the README and the guides begin with. */
+const answers = [
+  "sweep --plan client-scaling -p main",
+  "rank --sites us-east-1,us-west-2,eu-west-1,ap-northeast-1,ap-southeast-1 --replicas 3,5 --by p99 --threshold worstSite.response.p99<200ms",
+  "sweep --plan partial-connectivity -p main --scenario quorum-loss,constrained",
+  "sweep --plan conflict-rate -p main",
+  "rank --sites us-east-1,eu-west-1,ap-northeast-1",
+];
+
+console.log(`CPU seconds of simultaneous commands, ours and the other's; ${ratioLegend}`);
+for (const command of answers) {
+  const pairs: number[][] = [];
+  for (let round = 0; round < rounds; round++)
+    pairs.push(await Promise.all([own, other].map((checkout) => cpuSecondsOf(checkout, command))));
+  const [ours, theirs] = [0, 1].map((side) => median(pairs.map((pair) => pair[side]!)));
+  const ratio = rounds === 1 ? (ours! / theirs!).toFixed(3) : meanRatioText(pairs, ([a, b]) => a! / b!);
+  console.log(`${command}\n  ${ours!.toFixed(1)} s over ${theirs!.toFixed(1)} s: ${ratio}`);
+}
+if (flags.answers) process.exit();
 
 const loads = [
   "-p multipaxos --clients 680",

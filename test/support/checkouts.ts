@@ -1,8 +1,9 @@
 /** Runs the command line of this checkout or of another one, for benchmarks that compare the two. */
-import { spawnSync } from "node:child_process";
+import { execFile, spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
+import { promisify } from "node:util";
 import { UsageError } from "../../src/sdk/core/errors.ts";
 
 export const ownCheckout = resolve(import.meta.dirname, "../..");
@@ -45,4 +46,18 @@ export const execute = (
   rmSync(options.cwd, { recursive: true });
   if (status !== 0) throw failureOf(command, status, stderr);
   return { printed: stdout, seconds };
+};
+
+/** Returns the CPU seconds of a command, with all its threads and processes. Throws if it fails. */
+export const cpuSecondsOf = async (checkout: string, command: string): Promise<number> => {
+  const cwd = scratchWith({});
+  const words = [process.execPath, join(checkout, "bin/run.js"), ...command.split(" ")];
+  try {
+    // The second line of `times` has the user and the system time of the shell's children.
+    const { stdout } = await promisify(execFile)("sh", ["-c", '"$@" >/dev/null && times', "sh", ...words], { cwd });
+    const times = stdout.split("\n")[1]!.matchAll(/(\d+)m([\d.]+)s/g);
+    return times.reduce((total, [, minutes, seconds]) => total + 60 * Number(minutes) + Number(seconds), 0);
+  } finally {
+    rmSync(cwd, { recursive: true });
+  }
 };
