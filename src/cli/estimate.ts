@@ -46,6 +46,9 @@ export function plannedSeconds(jobs: readonly Job[]): number {
   );
 }
 
+/** A file or a pipe gets no progress line, so a command announces a long wait. Nobody needs to be told of a short one. */
+export const isLongWait = (jobs: readonly Job[]): boolean => plannedSeconds(jobs) >= 60;
+
 export const roughly = (seconds: number): string =>
   seconds < 95 ? `${10 * Math.max(1, Math.round(seconds / 10))} s` : `${Math.round(seconds / 60)} minutes`;
 

@@ -12,8 +12,9 @@ import { roughly, secondsOf } from "./estimate.ts";
  */
 export function rankingLine(result: ResultFile, jobs: readonly Job[], words: readonly string[]): string | null {
   const { runs } = result;
-  const { command, isPaired, isSlowed, repeats, durationMs } = rankingOf(result, words);
+  const { command, isSimulated, isPaired, isSlowed, repeats, durationMs } = rankingOf(result, words);
   if (command === null || !answersOf(result).some(({ isUnranked }) => isUnranked)) return null;
+  if (isSimulated) return `to rank them in the simulator: ${command}`;
   const keys = jobs.map((job) =>
     isPaired ? clusterKeyOf(isSlowed ? { ...job, plan: { ...job.plan, transport: "tcp" } } : job) : null,
   );

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { runDefaults } from "../../src/bench/plan/flags.ts";
 import { planSweep, sweepJobs } from "../../src/bench/sweep/plan.ts";
 import { likelyJobs } from "../../src/bench/sweep/search.ts";
-import { lengthText, plannedSeconds } from "../../src/cli/estimate.ts";
+import { isLongWait, lengthText, plannedSeconds } from "../../src/cli/estimate.ts";
 
 const jobsOf = async (plan, typed = {}, vary = []) => {
   const flags = { ...runDefaults, protocol: [], set: [], ...typed };
@@ -31,3 +31,9 @@ test("a simulation's duration is not taken for its time", async () => {
 });
 
 test("a search counts two of its loads", async () => expect(await jobsOf("capacity")).toHaveLength(2 * 2 * 5 * 3));
+
+test("a wait is announced from a minute on", async () => {
+  const isLong = async (duration) =>
+    isLongWait(await jobsOf(undefined, { protocol: ["raft"], warmup: "4s", duration }, ["clients=1,2"]));
+  expect([await isLong("24s"), await isLong("25s")]).toEqual([false, true]);
+});

@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import type { RunFlags } from "../../src/bench/plan/flags.ts";
 import type { RunResult } from "../../src/bench/result/result.ts";
 import { rankingLine } from "../../src/cli/ranking-command.ts";
+import { doubtFor } from "../../src/report/findings/reasons.ts";
 import { decidedBy, resultOf } from "../report/fixture.ts";
 import { around, localRun, pairedRuns } from "../report/live-runs.ts";
 import { flagsOf } from "../support/flags.ts";
@@ -54,3 +55,23 @@ test.each([
   ["a failed check", resultOf(...four({ violations: [{ check: "ledger", detail: "" }] }))],
   ["an interrupted command", { ...resultOf(...four()), incomplete: true }],
 ])("%s gets no command", (_, result) => expect(rankingLine(result, jobsFor(result.runs), ["run"])).toBeNull());
+
+const distant = (changes: Partial<RunResult> = {}) =>
+  four({ sites: localRun(0, 1).sites.map((site) => ({ ...site, floorMs: 70 })), ...changes });
+const lineFor = (runs: RunResult[]) =>
+  rankingLine(resultOf(...runs), jobsFor(runs), "run --sites a,b,c --transport tcp --repeat 1 --watch".split(" "));
+
+test("runs between distant sites are ranked in the simulator", () => {
+  const runs = distant({ limit: { by: "unknown", detail: "" } });
+  expect(lineFor(runs)).toBe("to rank them in the simulator: paxbench run --sites a,b,c --transport sim");
+  expect(doubtFor("singleRun", runs).remedy).toBe("run with --transport sim");
+});
+
+test.each<[string, Partial<RunResult>]>([
+  ["that a CPU limits", { limit: { by: "replica", detail: "" } }],
+  ["with slowed replicas", { replicaCpu: 0.2 }],
+  ["with an option of live runs", { nonDefault: { connections: "per-client" } }],
+  ["of a running cluster", { machine: null }],
+])("runs between distant sites %s are repeated live", (_, changes) => {
+  expect(lineFor(distant({ limit: { by: "unknown", detail: "" }, ...changes }))).toMatch(/--repeat 5/);
+});

@@ -6,12 +6,17 @@ import { farMs } from "../analysis/lead.ts";
 import type { ResultFile, RunResult } from "../result/result.ts";
 import { warned } from "../analysis/warning-rules.ts";
 import { parseDuration } from "../../sdk/core/option.ts";
+import { withoutOwner } from "../../sdk/core/setting.ts";
 import { quoted } from "../../sdk/text/shell.ts";
 
 /** Runs that cannot take turns need this many repeats. */
 export const unpairedRepeats = 5;
 
+export const simulatorFlag = "--transport sim";
+
 export interface Ranking {
+  /** With this, the command is simulated and chooses its own repeats. */
+  readonly isSimulated: boolean;
   readonly isPaired: boolean;
   readonly repeats: number;
   /** This is null if the runs keep their length. */
@@ -30,6 +35,7 @@ export interface Ranking {
 export function rankingOf({ runs, incomplete, sweep }: ResultFile, words: readonly string[] = []): Ranking {
   const isVaried = (...keys: string[]): boolean => sweep?.vary.some(({ key }) => keys.includes(key)) ?? false;
   const isPaired = canTakeTurns(runs);
+  const isSimulated = canBeSimulated(runs);
   const usualMs = parseDuration(runDefaults.duration)! / 1000;
   const isShortened = isPaired && runs.every(({ openLoop, durationMs }) => !openLoop && durationMs === usualMs);
   const share = isVaried("transport", "replica-cpu") ? null : shareOfCoreFor(runs);
@@ -40,14 +46,18 @@ export function rankingOf({ runs, incomplete, sweep }: ResultFile, words: readon
     ...(isShortened && { duration: "1s" }),
     ...(share !== null && { transport: "tcp", "replica-cpu": share }),
   };
-  const flags = [...(isPaired ? ["--paired"] : []), ...Object.entries(added).map((flag) => `--${flag.join(" ")}`)];
+  const flags = isSimulated
+    ? [simulatorFlag]
+    : [...(isPaired ? ["--paired"] : []), ...Object.entries(added).map((flag) => `--${flag.join(" ")}`)];
+  const replaced = isSimulated ? ["transport", "repeat"] : Object.keys(added);
   // The default warm-up waits for the compiler. --watch and --cpu-prof apply only to single runs.
   const warmup = runs.some((run) => warned(run, "warmup")) && isPaired && !isVaried("warmup") ? ["warmup"] : [];
-  const kept = withoutFlags(withoutOutput(words), [...Object.keys(added), ...warmup, "cpu-prof", ...watchFlags]);
+  const kept = withoutFlags(withoutOutput(words), [...replaced, ...warmup, "cpu-prof", ...watchFlags]);
   // Varied seeds stand for repeats, and a failed check matters more than any ranking.
   const isWhole = !incomplete && sweep?.shard === undefined && ["run", "sweep"].includes(words[0]!);
   const isRepeatable = isWhole && !isVaried("seed") && runs.every(({ violations }) => violations.length === 0);
   return {
+    isSimulated,
     isPaired,
     repeats,
     durationMs: isShortened ? 1000 : null,
@@ -56,6 +66,23 @@ export function rankingOf({ runs, incomplete, sweep }: ResultFile, words: readon
     command: isRepeatable ? ["paxbench", ...kept.map(quoted), ...flags].join(" ") : null,
   };
 }
+
+/** The simulator has none of these options, and by default no such limit. */
+const liveOptions = ["connections", "generators", "tuning"];
+const machineLimits = ["replica", "generator", "disk"];
+
+/** Returns whether live runs were decided by the distances between their sites, which the simulator models in far less time. */
+export const canBeSimulated = (runs: readonly RunResult[]): boolean =>
+  shareOfCoreFor(runs) === null &&
+  runs.every((run) => {
+    const { machine, external, exec, replicaCpu, limit, sites, varied = {}, nonDefault = {} } = run;
+    const keys = [...Object.keys(varied), ...Object.keys(nonDefault)].map(withoutOwner);
+    const isAboutMachine =
+      replicaCpu ||
+      machineLimits.includes(limit?.by ?? "") ||
+      keys.some((key) => [...liveOptions, "transport"].includes(key));
+    return machine && !external && !exec && !isAboutMachine && sites.some(({ floorMs }) => (floorMs ?? 0) > farMs);
+  });
 
 /** Only different protocols can take turns. */
 export const canTakeTurns = (runs: readonly RunResult[]): boolean =>

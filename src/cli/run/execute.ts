@@ -7,6 +7,7 @@ import type { ExperimentHooks } from "../../bench/run/job.ts";
 import { ResultFolder, writableFolder } from "../../bench/run/result-folder.ts";
 import type { WatchedRuns } from "../../extras/serve/watch.ts";
 import type { Command } from "../command.ts";
+import { isLongWait, lengthText } from "../estimate.ts";
 import { onInterrupt } from "../interrupt.ts";
 import { intoFolder } from "../into-folder.ts";
 import { bar, ProgressLine } from "../progress.ts";
@@ -40,6 +41,8 @@ async function execute(
   const signal = onInterrupt();
   const folder = folderFor(plan, out, command.argv);
   const line = new ProgressLine({ quiet });
+  const jobs = jobsOf(plan);
+  if (!quiet && isLongWait(jobs)) command.logToStderr(`paxbench: ${lengthText(jobs)}`);
   const predictions = await predictionsFor(plan, folder);
   const hooks: ExperimentHooks = {
     progress: (doing, done) => {
@@ -55,7 +58,7 @@ async function execute(
     },
   };
   await intoFolder(command, folder, line, async () => {
-    const isComplete = await runExperiment(jobsOf(plan), join(folder.path, "cluster"), hooks, signal);
+    const isComplete = await runExperiment(jobs, join(folder.path, "cluster"), hooks, signal);
     await predictions?.add(line, signal);
     return isComplete;
   });
