@@ -1,5 +1,8 @@
 /** Says when a simulation may end before its duration. Otherwise it would spend minutes on figures that it knows already. */
+import { millisecond } from "../../sdk/core/ids.ts";
 import { hasSamplingBounds, metricNamed } from "../result/metric.ts";
+import { duration } from "./flag-values.ts";
+import type { RunFlags } from "./flags.ts";
 import type { Doubt, Plan } from "./planned.ts";
 
 const measure = { requests: 200_000, rounds: 100 };
@@ -16,8 +19,21 @@ export const withEnoughRequests = (plan: Plan): Plan => {
 
 /** Makes the duration an upper bound, unless the run needs all of it or cannot estimate the error of the measure. */
 export const whileInDoubt = (plan: Plan, doubt: Doubt): Plan => {
-  const { transport, scenario, harness, duration } = plan;
+  const { transport, scenario, harness } = plan;
   const isTimed = harness.shift > 0 || scenario?.steps.some(({ inWarmup }) => !inWarmup) === true;
   const isEstimated = hasSamplingBounds(metricNamed(doubt.measure.replace(/^siteMean/, "response")));
-  return transport === "sim" && doubt.usual < duration && !isTimed && isEstimated ? { ...plan, doubt } : plan;
+  return transport === "sim" && doubt.usual < plan.duration && !isTimed && isEstimated ? { ...plan, doubt } : plan;
+};
+
+/**
+ * Makes the duration of a point with `longer` an upper bound. `usual` are its flags without that. If the plan names no
+ * measure, the answer ranks by throughput where work takes time and clients wait for replies, and otherwise by latency.
+ */
+export const longerWhileInDoubt = (plan: Plan, usual: RunFlags, named: string | undefined): Plan => {
+  const { enough } = withEnoughRequests({ ...plan, typed: usual });
+  return whileInDoubt(plan, {
+    usual: duration("--duration", usual.duration, millisecond),
+    ...(enough && { enough: enough.measure }),
+    measure: named ?? (plan.costs && !plan.openLoop ? "throughput" : "siteMean.mean"),
+  });
 };

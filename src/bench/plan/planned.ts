@@ -11,6 +11,7 @@ import type { Spread } from "../../cluster/network/closed-forms.ts";
 import { clientSites, type Topology } from "../../cluster/network/topology.ts";
 import type { ClusterConfig } from "../../hosts/runtime/processes/config.ts";
 import type { Preload } from "../../hosts/plugins/demand.ts";
+import type { Enough } from "../../hosts/sim/request-limit.ts";
 import type { SimulationSettings } from "../../hosts/sim/world.ts";
 import { askOf, splitOf } from "./per-protocol.ts";
 import type { CostFile } from "./cost-file.ts";
@@ -90,6 +91,8 @@ export interface Plan {
 export interface Doubt {
   /** A run goes on beyond this length only while it is in doubt. */
   readonly usual: Micros;
+  /** These requests end the usual length early, as `Plan.enough` would. */
+  readonly enough?: Enough;
   /** The name of one of the `decidingMetrics`. */
   readonly measure: string;
   /** Further metrics that must be known as well. */

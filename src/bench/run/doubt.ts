@@ -10,11 +10,11 @@ import { extremesOf, samplingOf } from "../result/sampling.ts";
 import { checkThresholds } from "../analysis/threshold.ts";
 
 /**
- * A run looks at its figures many times, and ends at the first look that pleases it. So this many requests count as one
- * sample, which widens the bounds from two standard errors to three. A p99 then has no upper bound before 891 requests,
- * among which one that is slow in a hundred is missing in about one run of 8,000.
+ * A run looks at its figures a dozen times or more, and ends at the first look that pleases it. To keep a confidence of
+ * 95 % over all looks, each needs about 2.7 standard errors instead of two, so this many requests count as one sample.
+ * A p99 then has no upper bound before 713 requests. If one in a hundred is slow, fewer than one run in 1,000 has seen none by then.
  */
-const perSample = 2.25;
+const perSample = 1.8;
 
 /** Returns whether the bounds of the plan's measure are still far apart, or lie on both sides of one of its thresholds. */
 export const isInDoubt = (plan: Plan, recorder: Recorder, elapsed: Micros): boolean => {

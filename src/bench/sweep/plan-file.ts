@@ -26,7 +26,7 @@ export interface PlanFile {
   /** The flags of `run` that the file sets. */
   readonly run: Partial<RunFlags>;
   readonly axes: readonly Axis[];
-  /** Simulated points that have one of the values in each list of `at` get this duration. */
+  /** Simulated points that have one of the values in each list of `at` may run for up to this duration. */
   readonly longer: readonly { readonly at: Readonly<Record<string, readonly string[]>>; readonly duration: string }[];
   /** Returns the `file:line:column` of a key, or of the whole `vary` section. */
   locationOf(key: string | undefined): string;

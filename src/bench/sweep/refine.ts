@@ -1,5 +1,6 @@
 /** Plans further points of a sweep from the flags of its stored points. */
 import { UsageError } from "../../sdk/core/errors.ts";
+import { whileInDoubt } from "../plan/enough.ts";
 import type { RunFlags } from "../plan/flags.ts";
 import { withoutIdleOptions } from "../plan/option-needs.ts";
 import { exactPlanOf } from "../plan/plan.ts";
@@ -31,7 +32,9 @@ export const planPoints = async (
     const value = point[key]!;
     for (const model of models.filter(({ varied }) => panelOf(varied) === panelOf(point))) {
       const plan = await planIfValid(withScaledTimers(movedTo(model.plan.typed, key, String(value)), timers), cwd);
-      if (plan !== null) planned.push({ varied: { ...model.varied, [key]: value }, plan });
+      if (plan === null) continue;
+      const { doubt } = model.plan;
+      planned.push({ varied: { ...model.varied, [key]: value }, plan: doubt ? whileInDoubt(plan, doubt) : plan });
     }
   }
   return planned;

@@ -9,8 +9,9 @@ run:
   topology: epaxos5-aws-2020
   partitions: 4
   workload: list-append
-  # Chance picks the groups of each transaction, so it takes about 10,000 of them to stay well within 1 % of the closed form.
-  duration: 60s
   set: { keys: 1000000000, operations: 2, readOnly: 0 }
 vary:
   crossGroup: [0, 0.25, 0.5, 0.75, 1]
+# Where chance decides how far a transaction travels, it takes about 10,000 of them to stay well within 1 % of the closed form.
+longer:
+  - { at: {}, duration: 60s }

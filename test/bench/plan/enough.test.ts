@@ -41,3 +41,29 @@ test.each([
   );
   expect(askedFor(one) === askedFor(other)).toBe(isSame);
 });
+
+const planWith = (more: string, run = "") =>
+  saved(`name: mine
+vary: { clients: [1, 2] }
+longer: [{ at: { clients: [1] }, duration: 60s }]
+run: { transport: sim, ${run} }
+${more}`);
+const p99 = "measure: worstSite.response.p99";
+
+test.each([
+  [p99, "", "", { usual: 10e6, enough: { requests: 200_000, rounds: 100 }, measure: "worstSite.response.p99" }],
+  ["measure: siteMean.p50", "duration: 2s", "", { usual: 2e6, measure: "siteMean.p50" }],
+  ["", "duration: 2s", "", { usual: 2e6, measure: "siteMean.mean" }],
+  ["", "duration: 2s, costs: even", "", { usual: 2e6, measure: "throughput" }],
+  [p99, "scenario: follower-always-slow", "", { usual: 10e6, measure: "worstSite.response.p99" }],
+  [p99, "", "--duration 60s", undefined],
+  [p99, "", "--scenario leader-crash", undefined],
+  [p99, "", "--set shift=1s", undefined],
+  [p99, "duration: 90s", "", undefined],
+  ["measure: response.max", "", "", undefined],
+  ["measure: commit.p99", "", "", undefined],
+  ["measure: fastRate", "", "", undefined],
+])("with %j, %j and %j, longer is an upper bound for %j", async (more, run, typed, doubt) => {
+  const [lengthened, usual] = await plansOf(`sweep --plan ${planWith(more, run)} ${typed}`.trim());
+  expect([lengthened.duration, lengthened.doubt, usual.doubt]).toEqual([60e6, doubt, undefined]);
+});

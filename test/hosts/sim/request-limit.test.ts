@@ -1,6 +1,8 @@
 import { expect, test } from "vitest";
 import { conditions, pointKey } from "../../../src/bench/result/conditions.ts";
 import { whileInDoubt } from "../../../src/bench/plan/enough.ts";
+import { isInDoubt } from "../../../src/bench/run/doubt.ts";
+import { Recorder } from "../../../src/cluster/measure/recorder.ts";
 import { RequestLimit } from "../../../src/hosts/sim/request-limit.ts";
 import { captionPhrases, headerPhrases } from "../../../src/report/series/phrases.ts";
 import { commandOf } from "../../laws/command.ts";
@@ -106,3 +108,68 @@ sampled(test, ["", "--history", "--rate 200", "--scenario follower-always-slow"]
     expect(await runsOf(run.replay)).toEqual([run]);
   },
 );
+
+/** Returns the lengths in ms at which a phase with a usual length of 1 s looked at its figures, and the length that it took. */
+const looksUntil = (knownAfterMs: number, load = { answered: 0, open: 1, longestWait: 0 }, enough?) => {
+  const asked = [];
+  const asks = (elapsed) => asked.push(elapsed / 1000) > 0 && elapsed < 1000 * knownAfterMs;
+  const limit = new RequestLimit(load, 7000, 3_007_000, enough, { usual: 1_000_000, isInDoubt: asks });
+  for (; limit.nextLook < Infinity; limit.look()) load.answered += 400;
+  return [asked, (limit.end - 7000) / 1000];
+};
+
+test("a phase goes on beyond its usual length only while it is in doubt, and never beyond its bound", () => {
+  expect(looksUntil(0)).toEqual([[980], 1000]);
+  expect(looksUntil(1500)).toEqual([[980, 1274, 1568], 1600]);
+  expect(looksUntil(Infinity)).toEqual([[980, 1274, 1568, 1960, 2450], 3000]);
+});
+
+test("enough requests end the usual length early, but not the doubt", () => {
+  expect(looksUntil(400, undefined, { requests: 1000, rounds: 1 })).toEqual([[280, 360, 460], 480]);
+});
+
+test("a request that has been open for long leaves the figures in doubt", () => {
+  expect(looksUntil(0, { answered: 0, open: 1, longestWait: 150_000 })).toEqual([[1568], 1600]);
+});
+
+test("a threshold within the sampling error, or of a rarer percentile, keeps a run going", simulation, async () => {
+  const lengthOf = async (threshold: string) =>
+    (await extended(`${far} -p raft --clients 20 --threshold ${threshold}`, "siteMean.mean")).durationMs;
+  expect(await lengthOf("response.p50<1s")).toBeLessThan((await lengthOf("worstSite.response.p999<1s")) / 5);
+});
+
+test("a slow site that does not count for the measure does not keep a run going", simulation, async () => {
+  const lengthOf = async (more) => (await extended(`${far} -p raft --leader us-east-1`, p99, more)).durationMs;
+  expect(await lengthOf({ sites: ["us-east-1"] })).toBeLessThan(await lengthOf({}));
+});
+
+const rareConflicts =
+  "paxbench run -p epaxos --transport sim --topology epaxos5-aws-2020 --clients 1 --conflict 0.06 --repeat 1";
+
+sampled(test, [109, 105, 114, 118, 119])(
+  "a run does not end just because its rare slow requests have not happened yet, with seed %i",
+  simulation,
+  async (seed) => {
+    const [usual] = await runsOf(`${rareConflicts} --seed ${seed} --duration 10s`);
+    const whole = await extended(`${rareConflicts} --seed ${seed} --duration 300s`, p99, { usual: 10_000_000 });
+    const p99Of = ({ sites }) => Math.max(...sites.map(({ latencyMs }) => latencyMs.response.p99));
+    // The slow path of the farthest site takes two round trips of 127 ms, and decides the true p99.
+    expect(p99Of(usual)).toBeLessThan(230);
+    expect(p99Of(whole)).toBeCloseTo(255, -1);
+  },
+);
+
+test.each([
+  [p99, 712],
+  ["response.p999", 7192],
+  ["siteMean.mean", 269],
+])("%s is in doubt after %i equal latencies at each site, but not after a few more", async (measure, count) => {
+  const [{ plan }] = await jobsOfCommand(commandOf("paxbench run -p raft --transport sim --replicas 1"));
+  const isInDoubtAfter = (requests: number): boolean => {
+    const recorder = new Recorder();
+    recorder.open(0);
+    recorder.completedAll(0, 100_000, 1_000_000, requests, 0, 0);
+    return isInDoubt(whileInDoubt(plan, { usual: 1, measure }), recorder, 1_000_000);
+  };
+  expect([isInDoubtAfter(count), isInDoubtAfter(count + 5)]).toEqual([true, false]);
+});
