@@ -32,8 +32,10 @@ test("a simulation's duration is not taken for its time", async () => {
 
 test("a search counts two of its loads", async () => expect(await jobsOf("capacity")).toHaveLength(2 * 2 * 5 * 3));
 
-test("a wait is announced from a minute on", async () => {
-  const isLong = async (duration) =>
-    isLongWait(await jobsOf(undefined, { protocol: ["raft"], warmup: "4s", duration }, ["clients=1,2"]));
-  expect([await isLong("24s"), await isLong("25s")]).toEqual([false, true]);
+test.each([
+  ["24s", false],
+  ["25s", true],
+])("two runs of %s are announced as a long wait: %s", async (duration, isLong) => {
+  const jobs = await jobsOf(undefined, { protocol: ["raft"], warmup: "4s", duration }, ["clients=1,2"]);
+  expect(isLongWait(jobs)).toBe(isLong);
 });

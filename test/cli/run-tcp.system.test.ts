@@ -91,6 +91,7 @@ export default defineProtocol({
       folder,
     );
     expect(code).toBe(1);
+    expect(stderr).toMatch(/^paxbench: 1 live run, in about \d+ s/);
     expect(stderr).toMatch(
       /^paxbench: thrower: replica \d failed: .*TypeError: boom\n +at .*thrower\.mjs:5:\d+\)\nreplay: /m,
     );

@@ -60,7 +60,7 @@ describe("a shared cluster", () => {
     [1, "--clients 20 --workload conflict-revisited"],
   ])("of %i is never filled: %s", async (count, load) => {
     const { other, at } = await shared(count, `--quota-backend-bytes=${4 * 2 ** 20}`);
-    const { code, stderr } = await run(`${at} ${load} --duration 100s`);
+    const { code, stderr } = await run(`${at} ${load} --duration 100s --quiet`);
     expectMessage(stderr, "4.0 MiB", /(?<=after )[\d.]+|(?<=grew by ).*(?= of a quota)/g);
     expect(code).toBe(2);
     await other.ask("KV/Put", { key: Buffer.from("others/k"), value: Buffer.alloc(100_000) });

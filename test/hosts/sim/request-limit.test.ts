@@ -132,17 +132,21 @@ test("a request that has been open for long leaves the figures in doubt", () => 
   expect(looksUntil(0, { answered: 0, open: 1, longestWait: 150_000 })).toEqual([[1568], 1600]);
 });
 
-test("a threshold within the sampling error, or of a rarer percentile, keeps a run going", simulation, async () => {
-  const lengthOf = async (threshold: string) =>
-    (await extended(`${far} -p raft --clients 20 --threshold ${threshold}`, "siteMean.mean")).durationMs;
-  expect(await lengthOf("response.p50<1s")).toBeLessThan((await lengthOf("worstSite.response.p999<1s")) / 5);
+const lengthOf = async (flags: string, measure = p99, more = {}) =>
+  (await extended(`${far} -p raft ${flags}`, measure, more)).durationMs;
+
+test("a threshold on a rare percentile keeps a run going after its measure is known", simulation, async () => {
+  const usual = await lengthOf("--clients 20 --threshold response.p50<1s", "siteMean.mean");
+  const rare = await lengthOf("--clients 20 --threshold worstSite.response.p999<1s", "siteMean.mean");
+  expect(rare).toBeGreaterThan(5 * usual);
 });
 
 test("a slow site that does not count for the measure does not keep a run going", simulation, async () => {
-  const lengthOf = async (more) => (await extended(`${far} -p raft --leader us-east-1`, p99, more)).durationMs;
-  expect(await lengthOf({ sites: ["us-east-1"] })).toBeLessThan(await lengthOf({}));
+  const near = await lengthOf("--leader us-east-1", p99, { sites: ["us-east-1"] });
+  expect(near).toBeLessThan(await lengthOf("--leader us-east-1"));
 });
 
+const p99Of = ({ sites }) => Math.max(...sites.map(({ latencyMs }) => latencyMs.response.p99));
 const rareConflicts =
   "paxbench run -p epaxos --transport sim --topology epaxos5-aws-2020 --clients 1 --conflict 0.06 --repeat 1";
 
@@ -152,7 +156,6 @@ sampled(test, [109, 105, 114, 118, 119])(
   async (seed) => {
     const [usual] = await runsOf(`${rareConflicts} --seed ${seed} --duration 10s`);
     const whole = await extended(`${rareConflicts} --seed ${seed} --duration 300s`, p99, { usual: 10_000_000 });
-    const p99Of = ({ sites }) => Math.max(...sites.map(({ latencyMs }) => latencyMs.response.p99));
     // The slow path of the farthest site takes two round trips of 127 ms, and decides the true p99.
     expect(p99Of(usual)).toBeLessThan(230);
     expect(p99Of(whole)).toBeCloseTo(255, -1);
