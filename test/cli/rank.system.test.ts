@@ -72,8 +72,18 @@ test("a chosen placement and its worst loss replay exactly, and a missed target 
   }
 });
 
+test("five seeds together decide a target that each leaves open, and a fitted length replays exactly", async () => {
+  const words = "--topology line.csv -p epaxos --clients 2 --threshold worstSite.response.p99<1s";
+  expect(await ranking(`${words} --duration 5s`)).toMatchObject([{ target: "met" }]);
+  const [{ replay, simulated }] = await ranking("--topology line.csv -p epaxos --clients 2 --conflict 0");
+  const [run] = JSON.parse((await paxbench(`${replay.replace("paxbench ", "")} --json --no-report`)).stdout).runs;
+  expect(run.sites.map(({ latencyMs }) => latencyMs.response.mean)).toEqual(Object.values(simulated.bySite));
+  expect(Math.min(...run.sites.map(({ latencyMs }) => latencyMs.response.count))).toBeLessThan(250);
+});
+
 test("a target that the sampling error leaves open gives the exit code 3", async () => {
-  const words = "rank --json --topology line.csv -p epaxos --clients 1 --duration 1s --threshold response.p99<1s";
+  const words =
+    "rank --json --topology line.csv -p epaxos --clients 1 --duration 1s --threshold worstSite.response.p99<1s";
   const { stdout, code } = await paxbench(words);
   expect(JSON.parse(stdout).ranking).toMatchObject([{ thresholds: [{ held: true }], target: "open" }]);
   expect(code).toBe(3);

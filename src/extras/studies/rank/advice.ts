@@ -205,7 +205,7 @@ function loss({ rows }: Group, { by }: Wording): string[] {
   const risk = toleratesRegionLoss(row)
     ? ""
     : ", but a region has more replicas than may fail, so the cluster may also stop";
-  // Only the figure that ranks is simulated until its sampling error is small.
+  // A ranking by the mean may have too few samples for a p99.
   const tail = by === "p99" ? `, and the worst of them has a p99 of ${ms(simulated.p99)}` : "";
   const then = successor === undefined ? "" : `if ${successor} becomes the leader, `;
   return [

@@ -7,7 +7,7 @@ import type { SiteChoice } from "../../../bench/plan/site-choice.ts";
 import { type Entrant, Estimates, regionsOf } from "./estimates.ts";
 import { fitting } from "./fit.ts";
 import { type Mix, theoryOf } from "./latency.ts";
-import type { Choice, RankedKind } from "./row.ts";
+import { type Choice, type RankedKind, remainingSites } from "./row.ts";
 import { bestPlacements, countOf, fastestOrder, ordersAt, type Progress, refuseTooMany } from "./search.ts";
 import type { Estimate, Goal } from "./target.ts";
 import { noticeLeftOut, setOf } from "../../../bench/plan/set-members.ts";
@@ -20,10 +20,13 @@ export interface Candidate {
   readonly atBest: { readonly now: Estimate; readonly afterLoss: Estimate };
   readonly plan: Plan;
   readonly usesOrder: boolean;
+  /** The region that the plan's scenario takes down, if any. */
+  readonly region?: string;
 }
 
-/** Returns the sites that have clients. */
-export const sitesOf = ({ choice }: Candidate): string[] => Object.keys(choice.theory.bySite);
+/** Returns the sites whose clients count. */
+export const sitesOf = ({ choice, region }: Candidate): readonly string[] =>
+  remainingSites(Object.keys(choice.theory.bySite), region);
 
 /** Without a `choice`, the replicas stay where the plans have them. May throw a `UsageError`. */
 export async function candidatesOf(

@@ -3,17 +3,21 @@ import { notable } from "../../../bench/analysis/lead.ts";
 import { negligible } from "../../../bench/result/metric.ts";
 
 export const constants = {
-  /** The slowest site should complete this many requests. Its mean is then within about 5 %, also with conflicts. */
-  samples: 500,
-  /** A p99 or a target needs this many times as many, so that 15 of them lie above the p99. */
-  forTails: 3,
-  /** A run that got less than this share of its samples was slower than its closed form, and is repeated with more time. */
+  /** The requests that the slowest site should complete in a ranking by the mean. The most give it within about 5 %, also with conflicts. */
+  samples: { usual: 200, most: 500 },
+  /** The same for a p99 or a target. One run can bound its p99 from 400 requests on, and 15 of the most lie above it. */
+  tailSamples: { usual: 500, most: 1500 },
+  /** The figures of the likely advice may take this many times the most samples. */
+  forAdvice: 2,
+  /** Every site must complete this share of the usual samples, however slow it is. */
   enoughSamples: 0.8,
   /** Each client should complete this many requests, so that the first and the last do not decide its figures. */
   rounds: 20,
   /** A choice that contends for the advice is run with this many seeds, because a run stays on the level at which it began. */
   seeds: 5,
-  /** The runs that leave a question open are repeated once, this many times as long. A figure on its bound stays open at any length. */
+  /** The length of a run allows for latencies of this many times the closed form. Beyond that, its warm-up and pause do not fit. */
+  slower: 2,
+  /** A target in doubt may take this many times the most samples. A figure on its bound would stay open at any length. */
   longer: 4,
   /** No site completes more than about this many times as many requests as the slowest, because they only cost time. */
   largestRatio: 12,

@@ -1,7 +1,7 @@
 /** Holds what is known of each candidate so far, and turns it into rows. */
 import { type Candidate, sitesOf } from "./candidates.ts";
 import { constants } from "./constants.ts";
-import { measuredIn, typicalOf, upperBoundIn } from "./latency.ts";
+import { bySeedIn, measuredIn, typicalOf, upperBoundIn } from "./latency.ts";
 import { areLevel, type Prospect } from "./preference.ts";
 import { type Latency, type RankedRow, type Row, toleratesRegionLoss, type WorstLoss } from "./row.ts";
 import type { Simulations } from "./simulations.ts";
@@ -33,7 +33,7 @@ export class Findings {
       replay: result?.replay ?? null,
       ...(result &&
         goal.hasTarget && {
-          thresholds: goal.decidingIn(runs, result).thresholds,
+          thresholds: goal.figuresIn(runs, result),
           target: simulated ? goal.verdictOn(runs) : "missed",
         }),
       ...(atMost !== null && !areLevel(atMost, simulated![goal.by]) && { atMost }),
@@ -44,9 +44,11 @@ export class Findings {
     const now = simulated ? estimateIn(simulated) : stopped;
     const prospect = this.#prospectOf(candidate, row, now, scaled(candidate.afterLoss, now, choice.theory));
     if (simulated === null) return { ...row, prospect };
-    const bySeed = runs.map((run) => {
+    const [means, p99s] = [bySeedIn(runs, sites, "mean"), bySeedIn(runs, sites, "p99")];
+    const bySeed = runs.map((run, nth) => {
       const latency = measuredIn(run, sites)!;
-      return { ...estimateIn(latency), write: latency.write, score: latency[goal.by], miss: missOf(run.thresholds) };
+      const own = { ...estimateIn(latency), mean: means[nth]!, p99: p99s[nth]! };
+      return { ...own, write: latency.write, score: own[goal.by], miss: missOf(run.thresholds) };
     });
     return { ...row, prospect: { ...prospect, bySeed, runs } };
   }
@@ -54,17 +56,14 @@ export class Findings {
   /** Returns the best that further runs could show of a candidate. A single seed may have been unlucky, so it rules out no score. */
   hopeFor(candidate: Candidate): Prospect {
     const row = this.rowOf(candidate);
-    const isTried = this.#simulations.hasAllSeeds(candidate);
-    const mayBeMet = row.target === "open" && (!isTried || this.#simulations.mayRunLonger(candidate));
-    const target = mayBeMet ? { target: "met" as const } : {};
-    if (isTried) return { ...row.prospect, ...target };
+    if (this.#simulations.hasAllSeeds(candidate)) return row.prospect;
     const hope = this.#prospectOf(candidate, row, candidate.atBest.now, candidate.atBest.afterLoss);
     const { overhead } = constants;
     const lowest = (name: "score" | "afterLoss" | "mean"): number =>
       Math.min(overhead * hope[name], row.wasSimulated ? row.prospect[name] : Infinity);
     return {
       ...hope,
-      ...target,
+      ...(row.target === "open" && { target: "met" }),
       score: lowest("score"),
       afterLoss: lowest("afterLoss"),
       mean: lowest("mean"),

@@ -8,9 +8,9 @@ import { median } from "../../../bench/result/interval.ts";
 import { unansweredIn, weightOf } from "../../../bench/result/metric.ts";
 import type { RunResult } from "../../../bench/result/result.ts";
 import { extremesOf } from "../../../bench/result/sampling.ts";
-import { areLevel } from "./preference.ts";
 import type { Latency, RankedKind, Statistic } from "./row.ts";
-import { estimateIn, type Goal } from "./target.ts";
+import { estimateIn } from "./target.ts";
+import { together } from "./together.ts";
 
 export type Mix = Readonly<Record<"conflict" | "reads", number>>;
 
@@ -75,23 +75,31 @@ export function typicalOf(runs: readonly RunResult[], sites: readonly string[]):
   return runs[distances.indexOf(Math.min(...distances))]!;
 }
 
-/** Returns the highest value that the figure which ranks may have: that of any seed, or more if no run's sampling error rules it out. */
-export function upperBoundIn(runs: readonly RunResult[], sites: readonly string[], by: Statistic): number {
-  const scoreOf = (run: RunResult): number => measuredIn(run, sites)?.[by] ?? Infinity;
-  return Math.max(...runs.map(scoreOf), Math.min(...runs.map((run) => scoreOf(extremesOf(run)[1]))));
+type Range = readonly [low: number, high: number];
+
+export const overlap = (a: Range, b: Range): boolean => a[0] <= b[1] && b[0] <= a[1];
+
+/** Returns the values of a figure that the sampling error of a run allows. They are infinite if a response is missing. */
+export function boundsIn(run: RunResult, sites: readonly string[], name: Statistic): Range {
+  const [low, high] = extremesOf(run).map((extreme) => measuredIn(extreme, sites)?.[name] ?? Infinity);
+  return [low!, high!];
 }
 
 /**
- * Returns the indexes of the runs that are worth repeating with more time. One long run narrows the sampling error, so these are
- * only the typical run, and those that disagree with it or miss the target.
+ * Returns a figure of each seed. If a seed's own sampling error explains why it lies outside the bounds of all seeds together,
+ * it counts as being on that bound. Otherwise one unlucky p99 would make a choice look as if it had a slower level.
  */
-export function doubtfulIn(runs: readonly RunResult[], sites: readonly string[], goal: Goal): number[] {
-  const typical = typicalOf(runs, sites);
-  const scoreOf = (run: RunResult): number => measuredIn(run, sites)?.[goal.by] ?? Infinity;
-  const isDoubtful = (run: RunResult): boolean =>
-    run === typical || !areLevel(scoreOf(run), scoreOf(typical)) || !goal.holdsIn(run);
-  return runs.flatMap((run, index) => (isDoubtful(run) ? index : []));
+export function bySeedIn(runs: readonly RunResult[], sites: readonly string[], name: Statistic): number[] {
+  const [low, high] = boundsIn(together(runs), sites, name);
+  return runs.map((run) => {
+    const own = measuredIn(run, sites)?.[name] ?? Infinity;
+    return overlap(boundsIn(run, sites, name), [low, high]) ? Math.min(Math.max(own, low), high) : own;
+  });
 }
+
+/** Returns the highest value that a figure may have: its upper bound in all seeds together, or that of a seed on a slower level. */
+export const upperBoundIn = (runs: readonly RunResult[], sites: readonly string[], name: Statistic): number =>
+  Math.max(boundsIn(together(runs), sites, name)[1], ...bySeedIn(runs, sites, name));
 
 const rounded = (ms: number): number => Number(ms.toFixed(3));
 

@@ -2,7 +2,7 @@
 import { notable } from "../../../bench/analysis/lead.ts";
 import type { RunResult } from "../../../bench/result/result.ts";
 
-/** A target is `open` if the sampling error of a run reaches across its bound. Without a target, every reply meets it. */
+/** A target is `open` if the sampling error reaches across its bound. Without a target, every reply meets it. */
 export const verdicts = ["met", "open", "missed"] as const;
 export type Verdict = (typeof verdicts)[number];
 

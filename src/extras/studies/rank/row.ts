@@ -72,7 +72,7 @@ export interface RankedRow extends Row {
 export const hasNoReply = ({ simulated, wasSimulated }: Row): boolean => simulated === null && wasSimulated;
 
 /** If all clients are in the lost region, the only latency to report is theirs. */
-export const remainingSites = (sites: readonly string[], lost: string): readonly string[] =>
+export const remainingSites = (sites: readonly string[], lost?: string): readonly string[] =>
   sites.every((site) => site === lost) ? sites : sites.filter((site) => site !== lost);
 
 /** Returns the figure by which a row is ranked. */

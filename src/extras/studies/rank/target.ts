@@ -6,6 +6,7 @@ import { extremesOf } from "../../../bench/result/sampling.ts";
 import { checkThresholds, parseThreshold, type Threshold } from "../../../bench/analysis/threshold.ts";
 import type { Verdict } from "./preference.ts";
 import type { Latency, Statistic } from "./row.ts";
+import { together } from "./together.ts";
 
 export type Estimate = Readonly<Record<Statistic | "slowest", number>>;
 
@@ -51,21 +52,31 @@ export class Goal {
     return this.hasTarget && (estimate.mean === Infinity || this.shareOf(estimate) > 1 + notable) ? "missed" : "met";
   }
 
-  /** A target is met if it holds with every seed, and in one run at both ends of its sampling error too. */
+  /**
+   * A target is met if it holds with every seed, and at both ends of the sampling error of all seeds together. It is missed if
+   * they miss it at both ends, or if one seed does so at both ends of its own error.
+   */
   verdictOn(runs: readonly RunResult[]): Verdict {
     if (!this.hasTarget) return "met";
-    const verdicts = runs.map((run) => this.#verdictOn(run));
-    if (verdicts.includes("missed")) return "missed";
-    return verdicts.includes("met") && runs.every((run) => this.holdsIn(run)) ? "met" : "open";
+    if (runs.some((run) => this.#verdictOn(run) === "missed")) return "missed";
+    const verdict = this.#verdictOn(together(runs));
+    return verdict === "met" && !runs.every((run) => this.#holdsIn(run)) ? "open" : verdict;
   }
 
-  /** Returns the run whose figures explain the verdict. That is the `typical` one, unless only others miss the target. */
+  /** Returns the run that explains the verdict. That is the `typical` one, unless the target is missed and it holds there. */
   decidingIn(runs: readonly RunResult[], typical: RunResult): RunResult {
+    if (!this.#holdsIn(typical) || this.verdictOn(runs) !== "missed") return typical;
     const missIn = (run: RunResult): number => missOf(checkThresholds(this.thresholds, run));
-    return this.holdsIn(typical) ? runs.reduce((a, b) => (missIn(b) > missIn(a) ? b : a), typical) : typical;
+    return runs.reduce((a, b) => (missIn(b) > missIn(a) ? b : a), typical);
   }
 
-  holdsIn(run: RunResult): boolean {
+  /** Returns the figures that explain the verdict. If it is open, no single seed stands for the others. */
+  figuresIn(runs: readonly RunResult[], typical: RunResult): ThresholdVerdict[] {
+    const isOpen = this.verdictOn(runs) === "open";
+    return checkThresholds(this.thresholds, isOpen ? together(runs) : this.decidingIn(runs, typical));
+  }
+
+  #holdsIn(run: RunResult): boolean {
     return checkThresholds(this.thresholds, run).every(({ held }) => held);
   }
 

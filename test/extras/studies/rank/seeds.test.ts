@@ -163,33 +163,21 @@ test("a protocol's choices are sifted with one seed, and its best gets five even
   ]);
 });
 
-test.each([
-  [[97, 98, 96, 99, 95], [1]],
-  [
-    [97, 98, 96, 101, 95],
-    [1, 4],
-  ],
-  [
-    [97, 98, 80, 99, 95],
-    [1, 3],
-  ],
-])("of the open runs %j, only the seeds %j run longer", async (means, longer) => {
-  const flags = flagsOf({
-    sites: "us-east-1,eu-west-1,ap-northeast-1",
-    protocol: ["epaxos"],
-    threshold: ["response.mean<100ms"],
-  });
+test("a row that has missed the target gets more seeds only if it is the best of its protocol", async () => {
+  const flags = flagsOf({ topology: "epaxos5-aws-2020", protocol: ["epaxos"], threshold: ["response.mean<150ms"] });
   const choice = siteChoiceOf(flags);
-  const jobs = [];
-  const simulate = (more, results) => {
-    jobs.push(...more.filter(({ plan }) => !plan.scenario));
-    const sampling = { mean: [70, 110], p50: [0, null], p99: [0, null] };
-    for (const job of more) results.set(job.index, { ...resultOf(job, () => means[job.run.seed - 1]), sampling });
+  const sizes = [];
+  const simulate = (jobs, results) => {
+    for (const job of jobs) {
+      const result = resultOf(job, () => 100 * job.plan.replicas);
+      results.set(job.index, result);
+      if (!job.plan.scenario && job.run.seed === 5) sizes.push(job.plan.replicas);
+    }
     return Promise.resolve(true);
   };
-  await rank(await plansOf(flags, [], choice, "."), ["log"], "best", simulate, { choice, fitsLength: true });
-  const usual = jobs.find((job) => job.run.seed === 2).plan.duration;
-  expect(jobs.filter(({ plan }) => plan.duration > 3 * usual).map((job) => job.run.seed)).toEqual(longer);
+  const { rows } = await rank(await plansOf(flags, [3, 5], choice, "."), ["log"], "best", simulate, { choice });
+  expect(rows.at(-1)).toMatchObject({ placement: { length: 5 }, target: "missed" });
+  expect(new Set(sizes)).toEqual(new Set([3]));
 });
 
 test("the closed forms break a tie before the names do", () => {

@@ -247,7 +247,7 @@ test.each([
   const changes = { cards: true, limit: { by, detail: "" } } as Partial<RunResult>;
   const simulate = vi.fn<Simulate>(scaled(await byClosedForm(plan, ["log"]), () => 1, changes));
   const candidates = await candidatesOf([plan], ["log"], new Goal("mean", plan.thresholds), undefined, undefined);
-  await new Simulations(simulate, 1).run(candidates);
+  await new Simulations(simulate, new Goal("mean", [])).run(candidates);
   const jobs = simulate.mock.calls.flatMap(([some]) => some);
   expect(jobs.filter((job) => job.run.seed === plan.seed)).toHaveLength(times * candidates.length);
 });
