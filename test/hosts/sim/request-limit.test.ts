@@ -176,3 +176,9 @@ test.each([
   };
   expect([isInDoubtAfter(count), isInDoubtAfter(count + 5)]).toEqual([true, false]);
 });
+
+test("the work that follows a transaction across groups is not taken for a slow request", simulation, async () => {
+  const across = "--partitions 2 --workload list-append --set crossGroup=1 --set keys=1000000000 --set readOnly=0";
+  const command = `paxbench run -p epaxos --transport sim --topology even-20ms ${across} --repeat 1 --duration 6s`;
+  expect((await extended(command, "response.p50", { usual: 2_000_000 })).durationMs).toBe(2000);
+});
