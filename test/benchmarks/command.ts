@@ -53,7 +53,7 @@ const costOf = async (protocol: string, { replicas, valueBytes, clients }: Point
 
 const named = process.argv.slice(2);
 console.log("CPU µs, messages and bytes per operation: replicas, clients and ledger together, without a transport");
-const names = named.length > 0 ? named : ["floor", ...protocolSets.get("every")!];
+const names = named.length > 0 ? named : ["floor", ...protocolSets.get("all")!];
 const costs = names.map((): Cost[] => []);
 // Point by point, so that protocols meet nearly the same machine.
 for (const point of points) for (const [i, name] of names.entries()) costs[i]!.push(await costOf(name, point));

@@ -67,7 +67,7 @@ if (spawnSync("valgrind", ["--version"]).error !== undefined) {
 if (first === "--simulate") {
   console.log(JSON.stringify(await simulate(rest[0]!, Number(rest[1]))));
 } else {
-  const names = first === undefined ? protocolSets.get("every")! : [first, ...rest];
+  const names = first === undefined ? protocolSets.get("all")! : [first, ...rest];
   for (const name of names) resolvePlugin("protocol", name, "."); // a wrong name is told at once
   console.log("simulated, 5 sites, 50 clients: instructions an event and an operation");
   for (const name of names) {

@@ -107,7 +107,7 @@ const hold = (pending: number): Taken => {
 console.log("the event queue alone");
 grows("pending", [100, 10_000, 1_000_000], "events", hold);
 
-const names = process.argv.length > 2 ? process.argv.slice(2) : protocolSets.get("every")!;
+const names = process.argv.length > 2 ? process.argv.slice(2) : protocolSets.get("all")!;
 const urls = names.map((name) => resolvePlugin("protocol", name, "."));
 const protocols = await Promise.all(urls.map(loadProtocol));
 

@@ -19,7 +19,7 @@ const yardstick = "floor";
 
 const { values: flags } = parseArgs({
   options: {
-    protocol: { type: "string", short: "p", default: protocolSets.get("every")!.join(",") },
+    protocol: { type: "string", short: "p", default: protocolSets.get("all")!.join(",") },
     transport: { type: "string", default: "tcp" },
     durability: { type: "string", default: "none" },
     /** At each of the three sites: 1,020 requests outstanding in all. */

@@ -170,7 +170,7 @@ test("the plan failover silences a follower as well as the leader", simulation, 
 });
 
 test("the plan failover gives all protocols the same time to detect a failure", simulation, async () => {
-  for (const { plan } of (await ofPlan("failover", { protocol: ["every"] })).points) {
+  for (const { plan } of (await ofPlan("failover", { protocol: ["all"] })).points) {
     expect(plan.scenario.steps.map(({ fault }) => fault.type)).not.toContain("crash");
     for (const { failureDetection, options } of plan.protocols) {
       expect(failureDetection === "none" ? 1000 : failureDetection.silenceMs[0]).toBe(1000);
@@ -194,11 +194,11 @@ test(
 );
 
 test.each(["failover", "slow-replica", "client-saturation"])(
-  "%s takes other protocols and workloads",
+  "%s takes other protocols, but no workload that lacks its conflict rate",
   simulation,
   async (name) => {
-    const { axes } = await ofPlan(name, { protocol: ["tempo"], workload: "lin-kv" });
-    expect(axes).toHaveLength(1);
+    expect((await ofPlan(name, { protocol: ["tempo"] })).axes).toHaveLength(2);
+    await expect(ofPlan(name, { protocol: ["tempo"], workload: "lin-kv" })).rejects.toThrow("varies conflict");
   },
 );
 

@@ -6,7 +6,7 @@ type Optional<T> = { readonly [K in keyof T]?: T[K] | undefined };
 
 /** The flags that `run` and `sweep` share. Times are strings with a unit, such as "500ms" or "10s". */
 interface SharedFlags {
-  /** Built-in names, sets such as "all" or "every", paths or packages. `ALIAS=NAME` runs a protocol under another name. */
+  /** Built-in names, sets such as "all" or "main", paths or packages. `ALIAS=NAME` runs a protocol under another name. */
   protocol: OneOrMore<string>;
   /** Options of the protocols, the workload and the harness, such as `{ reads: 0.9 }`. */
   set: Readonly<Record<string, Value>>;

@@ -2,38 +2,39 @@
 import { limitOfFiles, limitOfPorts, limitOfReplica } from "../../hosts/runtime/processes/connection-limits.ts";
 import { linux, type Kernel } from "../../hosts/runtime/coordinator/machine.ts";
 import { UsageError } from "../../sdk/core/errors.ts";
+import type { Conflict } from "./conflicts.ts";
 import { askOf } from "./per-protocol.ts";
 import { clientKeyOf, clientsOf, layoutOf, type Plan } from "./planned.ts";
 import { isProtocol } from "./subject.ts";
 
 const flag = "--set connections=per-client";
 
-/** Throws a `UsageError` if the plan's clients cannot have their own connections. */
-export const refuseConnections = (plan: Plan, kernel: Kernel = linux): void => {
+/** Returns a conflict if the plan's clients cannot have their own connections. */
+export const connectionConflict = (plan: Plan, kernel: Kernel = linux): Conflict => {
   const { harness, protocols, topology, typed, scenario, cluster } = plan;
-  if (harness.connections === "shared") return;
+  if (harness.connections === "shared") return undefined;
   const system = protocols.find((subject) => !isProtocol(subject));
   if (system !== undefined)
-    throw new UsageError(`${flag}: ${system.name} is another program; allowed with protocols of paxbench`).about(
+    return new UsageError(`${flag}: ${system.name} is another program; allowed with protocols of paxbench`).about(
       "connections",
       "protocol",
     );
   const noDelays = `${flag}: paxbench cannot delay the connections of single clients`;
   if (topology !== null) {
     const key = typed.sites === undefined ? "topology" : "sites";
-    throw new UsageError(`${noDelays}; allowed without --${key}`).about("connections", key);
+    return new UsageError(`${noDelays}; allowed without --${key}`).about("connections", key);
   }
   if (scenario?.steps.some(({ fault }) => fault.type === "delay"))
-    throw new UsageError(`${noDelays}; allowed with a scenario that has no step delay`).about(
+    return new UsageError(`${noDelays}; allowed with a scenario that has no step delay`).about(
       "connections",
       "scenario",
     );
   // The machines of a running cluster have their own limits, and its nodes refuse the run.
-  if (cluster === null) refuseTooMany(plan, kernel);
+  return cluster === null ? limitConflict(plan, kernel) : undefined;
 };
 
 /** Counts the connections that are certain. If the clients of chains or partitions need more, their node refuses the run before its load. */
-const refuseTooMany = (plan: Plan, kernel: Kernel): void => {
+const limitConflict = (plan: Plan, kernel: Kernel): Conflict => {
   const { harness, protocols, scenario, clientsPerSite, totalClients } = plan;
   const { nodes } = layoutOf(plan);
   const generators = harness.generators || 1;
@@ -48,7 +49,8 @@ const refuseTooMany = (plan: Plan, kernel: Kernel): void => {
     ["a replica", atReplica, limitOfPorts(nodes + generators, kernel)],
   ] as const)
     if (needed > limit.connections)
-      throw new UsageError(
+      return new UsageError(
         `--${key} ${totalClients ?? clientsPerSite} with ${flag}: ${where} needs ${needed} connections, but ${limit.name} allows ${limit.connections}; use fewer --${key}`,
       ).about(key, "connections");
+  return undefined;
 };

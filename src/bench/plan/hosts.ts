@@ -3,7 +3,7 @@ import { UsageError } from "../../sdk/core/errors.ts";
 import { millisecond } from "../../sdk/core/ids.ts";
 import { kindsThat } from "../../cluster/faults/kinds.ts";
 import type { Fault, Scenario } from "../../cluster/faults/scenario.ts";
-import { isSetIn, NeedsFlags, type NeededFlags } from "./flags.ts";
+import type { Conflict } from "./conflicts.ts";
 import type { HarnessOptions } from "./harness-options.ts";
 import type { Plan } from "./planned.ts";
 import { isProtocol, type SubjectUse } from "./subject.ts";
@@ -76,38 +76,24 @@ export const refusalOf = (plan: Where & Pick<Plan, "protocols">, feature: Featur
     return reason === undefined ? [] : { name: subject.name, reason };
   })[0];
 
-/** Throws a `UsageError` that names the first step that some host cannot perform, and says what is allowed. */
-export const refuseFaults = (
-  plan: Where & Pick<Plan, "protocols" | "durability" | "typed">,
-  scenario: Scenario,
-): void => {
-  const flag = `--scenario ${scenario.name}`;
+/** Returns a conflict that names the first step that some host cannot perform, and says what is allowed. */
+export const faultConflict = (plan: Where & Pick<Plan, "protocols" | "durability">, scenario: Scenario): Conflict => {
   // Systems come first, because no other flag lifts their limits. They keep their data whatever `--durability` says.
-  for (const subject of plan.protocols.filter((each) => !isProtocol(each))) {
-    const step = refusedStep(scenario, limitsOf(plan, subject), true);
-    if (step !== null) throw new UsageError(`${flag}: ${step}`).about("scenario", "protocol");
+  for (const subject of plan.protocols.toSorted((a, b) => Number(isProtocol(a)) - Number(isProtocol(b)))) {
+    const limits = limitsOf(plan, subject);
+    const step = refusedStep(scenario, limits, !isProtocol(subject) || plan.durability !== "none");
+    if (step === null) continue;
+    const lifting = refusedStep(scenario, limits, true) === null ? "durability" : "transport";
+    return new UsageError(`--scenario ${scenario.name}: ${step}`).about(
+      "scenario",
+      isProtocol(subject) ? lifting : "protocol",
+    );
   }
-  for (const subject of plan.protocols.filter(isProtocol)) {
-    // Released commands with the step `slow` are simulated, so it is live only if the user has asked for TCP.
-    const isTcpChosen = plan.typed.chosen?.includes("--transport tcp") && !isSetIn(plan.typed, "connections");
-    if (isTcpChosen && scenario.steps.some(({ fault }) => fault.type === "slow"))
-      throw new NeedsFlags(`${flag}: slows a replica; allowed with --transport sim or tcp`, { transport: "sim" }, flag);
-    const step = refusedStep(scenario, limitsOf(plan, subject), plan.durability !== "none");
-    if (step !== null) throw new NeedsFlags(`${flag}: ${step}`, neededFor(scenario, plan), flag);
-  }
+  return undefined;
 };
 
-/** A run stays live if it can. Beside a system that syncs its writes, a fair journal does so too. */
-const neededFor = (
-  scenario: Scenario,
-  { transport, protocols }: Pick<Plan, "transport" | "protocols">,
-): NeededFlags => {
-  if (refusedStep(scenario, hostLimits.processes, true) !== null) return { transport: "sim" };
-  if (transport !== "tcp") return { transport: "tcp" };
-  return { durability: protocols.some(({ external }) => external?.durability === "fsync") ? "fsync" : "wal" };
-};
-
-const refusedStep = (
+/** Returns the first step that the host cannot perform, and why, or null. */
+export const refusedStep = (
   { steps }: Scenario,
   { name: where, faults: allowed }: HostLimits,
   journal: boolean,

@@ -6,29 +6,21 @@ import { fewestMembers } from "../../cluster/faults/fewest-members.ts";
 import { changesMembers, type Scenario } from "../../cluster/faults/scenario.ts";
 import { loadProtocol } from "../../hosts/plugins/modules.ts";
 import { isProtocol, type SubjectUse } from "./subject.ts";
-import { unfit } from "./unfit.ts";
+import { UnfitProtocol, type Conflict } from "./conflicts.ts";
 
-/**
- * Throws a `UsageError` if the run has spares or membership changes, and one of the protocols does not support them.
- */
-export const refuseFixedMembers = async (
-  protocols: readonly SubjectUse[],
+/** Returns a conflict if the run has spares or membership changes, and the protocol does not support them. */
+export const fixedMembersConflict = async (
+  subject: SubjectUse,
   scenario: Scenario | null,
   spares: number,
-): Promise<void> => {
-  if (spares === 0 && scenario?.steps.some(({ fault }) => changesMembers(fault)) !== true) return;
-  for (const subject of protocols) {
-    const capabilities = isProtocol(subject) ? capabilitiesOf(await loadProtocol(subject.url)) : null;
-    if (capabilities?.changesMembers === true) continue;
-    const reason = capabilities?.fixedMembersReason ?? null;
-    const why = reason === null ? "" : `, because ${reason}`;
-    throw unfit(
-      subject.name,
-      new UsageError(
-        `--protocol ${subject.name}: its members do not change${why}; allowed without --spares, and without such steps`,
-      ).about("protocol", spares > 0 ? "spares" : "scenario"),
-    );
-  }
+): Promise<Conflict> => {
+  if (spares === 0 && scenario?.steps.some(({ fault }) => changesMembers(fault)) !== true) return undefined;
+  const capabilities = isProtocol(subject) ? capabilitiesOf(await loadProtocol(subject.url)) : null;
+  if (capabilities?.changesMembers === true) return undefined;
+  const reason = capabilities?.fixedMembersReason ?? null;
+  const why = reason === null ? "" : `, because ${reason}`;
+  const message = `--protocol ${subject.name}: its members do not change${why}; allowed without --spares, and without such steps`;
+  return new UnfitProtocol(subject.name, message, ["protocol", spares > 0 ? "spares" : "scenario"]);
 };
 
 /** Throws a `UsageError` if a step leaves no member. It assumes that a role, such as `leader`, names a member. */

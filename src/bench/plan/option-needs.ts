@@ -1,10 +1,11 @@
-/** Says what each option of the harness needs to have an effect, and refuses one that has none. */
+/** Says what each option of the harness needs to have an effect, and finds one that has none. */
 import { isReadOnly } from "../../sdk/core/operation.ts";
 import { settingName, settingValue, withoutOwner } from "../../sdk/core/setting.ts";
 import { firstOperationsOf } from "../../hosts/plugins/demand.ts";
 import { loadWorkload } from "../../hosts/plugins/modules.ts";
 import { withFiles } from "../../hosts/plugins/option-files.ts";
-import { NeedsFlags, type NeededFlags, type RunFlags } from "./flags.ts";
+import { UnusedSetting } from "./conflicts.ts";
+import type { ImpliedFlags } from "./flags.ts";
 import { harnessOptions, type HarnessOptions } from "./harness-options.ts";
 import { limitsOf } from "./hosts.ts";
 import { askOf, perProtocol } from "./per-protocol.ts";
@@ -21,10 +22,10 @@ interface Need {
   /** The flags and options that could meet the need. */
   readonly keys: readonly string[];
   /** These flags meet it. They are chosen unless the user has typed others. */
-  readonly implies?: NeededFlags;
+  readonly implies?: ImpliedFlags;
 }
 
-const need = (isMet: Need["isMet"], reason: string, meeting: NeededFlags | string[]): Need =>
+const need = (isMet: Need["isMet"], reason: string, meeting: ImpliedFlags | string[]): Need =>
   Array.isArray(meeting) ? { isMet, reason, keys: meeting } : { isMet, reason, keys: [], implies: meeting };
 
 const noCluster = need(
@@ -183,49 +184,26 @@ export function asksNothing(setting: string): boolean {
   return isOff && option.parse(settingValue(setting)) === option.default;
 }
 
-/** Refuses a setting that has no effect on any run of a plan. */
-export class IdleOption extends NeedsFlags {
-  readonly setting: string;
-
-  constructor(setting: string, reason: string, needed: NeededFlags) {
-    super(`--set ${setting}: ${reason}`, needed, `--set ${setting}`);
-    this.setting = setting;
-  }
+/** Returns what the setting lacks, if it has no effect on any run of the plan. */
+export function needOf(plan: Plan, setting: string): Omit<Need, "isMet"> | undefined {
+  const key = settingName(setting);
+  // Flags may help a protocol, but not another program.
+  const subjects = subjectsOf(plan, key).toSorted((a, b) => Number(isProtocol(b)) - Number(isProtocol(a)));
+  const unmet = subjects.map((subject) => unmetNeed(plan, subject, withoutOwner(key) as Name));
+  return unmet[0] === undefined || unmet.includes(undefined) || asksNothing(setting) ? undefined : unmet[0];
 }
 
-/** Throws an `IdleOption`. */
-export async function refuseIdleOptions(plan: Plan): Promise<void> {
-  for (const setting of plan.typed.set) {
+export const unusedSettingsOf = (plan: Plan): UnusedSetting[] =>
+  plan.typed.set.flatMap((setting) => {
+    const unmet = needOf(plan, setting);
+    if (unmet === undefined) return [];
     const key = settingName(setting);
-    // Flags may help a protocol, but not another program.
-    const subjects = subjectsOf(plan, key).toSorted((a, b) => Number(isProtocol(b)) - Number(isProtocol(a)));
-    const unmet = subjects.map((subject) => unmetNeed(plan, subject, withoutOwner(key) as Name));
-    if (unmet[0] === undefined || unmet.includes(undefined) || asksNothing(setting)) continue;
-    const { reason, keys, implies = {} } = unmet[0];
-    const helps = plan.protocols.every(isProtocol) && (implies["read-by"] === undefined || (await hasReads(plan)));
-    throw new IdleOption(setting, reason, helps ? implies : {}).about(...keys, ...Object.keys(implies));
-  }
-}
+    const lacking = needs[withoutOwner(key) as Name].filter(({ isMet }) => !isMet(plan, plan.protocols[0]!));
+    const flags = lacking.flatMap(({ implies = {} }) => Object.keys(implies));
+    return new UnusedSetting(setting, unmet.reason, [key, ...unmet.keys, ...flags]);
+  });
 
-async function hasReads({ workload: { url, options } }: Plan): Promise<boolean> {
+export async function hasReads({ workload: { url, options } }: Plan): Promise<boolean> {
   const workload = await loadWorkload(url);
   return [...firstOperationsOf(workload, withFiles(workload, options))].some(isReadOnly);
-}
-
-/**
- * Plans one of several experiments that share their settings, without those that have no effect on it. Returns their
- * refusals too, because a setting must have an effect on some experiment.
- */
-export async function withoutIdleOptions(
-  flags: RunFlags,
-  planOf: (flags: RunFlags) => Promise<Plan>,
-): Promise<{ readonly plan: Plan; readonly idle: readonly IdleOption[] }> {
-  try {
-    return { plan: await planOf(flags), idle: [] };
-  } catch (error) {
-    if (!(error instanceof IdleOption) || !flags.set.includes(error.setting)) throw error;
-    const set = flags.set.filter((setting) => setting !== error.setting);
-    const { plan, idle } = await withoutIdleOptions({ ...flags, set }, planOf);
-    return { plan, idle: [error, ...idle] };
-  }
 }

@@ -3,31 +3,31 @@ import { changesMembers } from "../../cluster/faults/scenario.ts";
 import { UsageError } from "../../sdk/core/errors.ts";
 import { askOf } from "./per-protocol.ts";
 import type { Plan } from "./planned.ts";
-import { isProtocol } from "./subject.ts";
-import { checkFit } from "./unfit.ts";
+import { isProtocol, type SubjectUse } from "./subject.ts";
+import { UnfitProtocol, type Conflict } from "./conflicts.ts";
 
-function refuse(reason: string, key: string): never {
-  throw new UsageError(`--set ask=own: ${reason}`).about("ask", key);
-}
+const flag = "--set ask=own";
 
-/** Throws a `UsageError` if clients that must keep to their own replica would need another. */
-export function refuseOwnReplica({ harness, protocols, partitioning, scenario }: Plan): void {
-  for (const subject of protocols.filter((each) => askOf(harness, each) === "own")) {
-    const { name, multicast } = subject;
-    if (!isProtocol(subject)) refuse(`${name} is another program; allowed with protocols of paxbench`, "protocol");
-    if (multicast)
-      checkFit(name, () =>
-        refuse(
-          `the clients of ${name} send each request to all replicas; allowed with --set ${name}.ask=nearest`,
-          "protocol",
-        ),
-      );
-    if (partitioning !== undefined)
-      refuse("clients must follow a range from one partition to another; allowed without --partitions", "partitions");
-    if (scenario?.steps.some(({ fault }) => changesMembers(fault)))
-      refuse(
-        `the scenario ${scenario.name} may remove a client's replica; allowed without membership changes`,
-        "scenario",
-      );
+const conflictWith = (key: string, reason: string): Conflict => new UsageError(`${flag}: ${reason}`).about("ask", key);
+
+/** Returns a conflict if clients that must keep to their own replica would need another. */
+export function ownReplicaConflict({ harness, partitioning, scenario }: Plan, subject: SubjectUse): Conflict {
+  const { name, multicast } = subject;
+  if (askOf(harness, subject) !== "own") return undefined;
+  if (!isProtocol(subject))
+    return conflictWith("protocol", `${name} is another program; allowed with protocols of paxbench`);
+  if (multicast) {
+    const reason = `the clients of ${name} send each request to all replicas; allowed with --set ${name}.ask=nearest`;
+    return new UnfitProtocol(name, `${flag}: ${reason}`, ["ask", "protocol"]);
   }
+  if (partitioning !== undefined)
+    return conflictWith(
+      "partitions",
+      "clients must follow a range from one partition to another; allowed without --partitions",
+    );
+  if (!scenario?.steps.some(({ fault }) => changesMembers(fault))) return undefined;
+  return conflictWith(
+    "scenario",
+    `the scenario ${scenario.name} may remove a client's replica; allowed without membership changes`,
+  );
 }

@@ -2,6 +2,7 @@
 import { sliceLength } from "../../hosts/runtime/coordinator/time-slices.ts";
 import { UsageError } from "../../sdk/core/errors.ts";
 import { millisecond } from "../../sdk/core/ids.ts";
+import type { Conflict } from "./conflicts.ts";
 import type { Plan } from "./planned.ts";
 import { isProtocol } from "./subject.ts";
 
@@ -10,10 +11,10 @@ const maxRoundTripMs = sliceLength / millisecond / 10;
 
 type Known = Pick<Plan, "typed" | "transport" | "cluster" | "protocols" | "topology" | "repeats">;
 
-/** Throws a `UsageError` if `--paired` makes no sense for the plan. */
-export const refuseUnpairable = (plan: Known): void => {
+/** Returns a conflict if `--paired` makes no sense for the plan. */
+export const pairingConflict = (plan: Known): Conflict => {
   const [key, reason] = reasonOf(plan) ?? [];
-  if (key !== undefined) throw new UsageError(`--paired: ${reason}`).about("paired", key);
+  return key === undefined ? undefined : new UsageError(`--paired: ${reason}`).about("paired", key);
 };
 
 const reasonOf = ({
@@ -26,13 +27,13 @@ const reasonOf = ({
 }: Known): [key: string, reason: string] | null => {
   const system = protocols.find((subject) => !isProtocol(subject));
   const roundTripMs = Math.max(0, ...(topology?.rttMs.flat() ?? []));
+  if (typed.scenario !== undefined)
+    return ["scenario", "the steps of a scenario happen in real time; allowed without --scenario"];
   if (transport === "sim")
     return [
       "transport",
       "the machine's speed does not affect a simulation (--transport sim); allowed with --transport inproc or tcp",
     ];
-  if (typed.scenario !== undefined)
-    return ["scenario", "the steps of a scenario happen in real time; allowed without --scenario"];
   if (cluster !== null)
     return ["cluster", "a running cluster cannot be frozen between turns; allowed without --cluster"];
   if (system !== undefined)

@@ -2,7 +2,7 @@
 import { UsageError } from "../../sdk/core/errors.ts";
 import { maxReplicas } from "../../sdk/core/ids.ts";
 import { maxPartitions, type Partitioning } from "../../cluster/group/layout.ts";
-import { loadProtocol, loadWorkload, validateOptions } from "../../hosts/plugins/modules.ts";
+import { loadProtocol, loadWorkload, refusalOfOptions } from "../../hosts/plugins/modules.ts";
 import { withFiles } from "../../hosts/plugins/option-files.ts";
 import { maxClients } from "../../hosts/runtime/client-numbers.ts";
 import type { RunFlags } from "./flags.ts";
@@ -10,7 +10,7 @@ import { wholeNumber } from "./flag-values.ts";
 import { refusalOf } from "./hosts.ts";
 import { clientsOf, type Plan } from "./planned.ts";
 import { rangesOf } from "./splits.ts";
-import { unfit } from "./unfit.ts";
+import { UnfitProtocol, type Conflict } from "./conflicts.ts";
 
 export type PartitionFlags = Pick<RunFlags, "partitions" | "spread" | "manager-replicas">;
 
@@ -30,9 +30,10 @@ export const partitionFlagsOf = (
   return count === 1 ? undefined : { count, spread, managers };
 };
 
-/** Returns undefined for a plan without partitions. May throw a `UsageError`. */
+/** Returns undefined for a plan without partitions, and adds to `conflicts` for a protocol that cannot be the manager. May throw a `UsageError`. */
 export const partitioningOf = async (
   plan: Plan,
+  conflicts: Conflict[],
 ): Promise<(Partitioning & { readonly areSpanned: boolean }) | undefined> => {
   const { typed, cluster, replicas, openLoop } = plan;
   const running = cluster?.config.partitioning;
@@ -51,7 +52,8 @@ export const partitioningOf = async (
       "protocol",
     );
   if (running === undefined)
-    for (const { name, url, options } of plan.protocols) await requireManager(url, options, managers, name);
+    for (const { name, url, options } of plan.protocols)
+      conflicts.push(await managerConflict(url, options, managers, name));
   const { clients, sites } = clientsOf(plan);
   if (clients * (openLoop?.outstanding ?? 1) * count > 8 * maxClients)
     throw new UsageError(
@@ -65,17 +67,16 @@ export const partitioningOf = async (
   return { ...running, ...ranges, spread, managers };
 };
 
-/** Throws a `UsageError` unless the protocol runs with these options on the manager's replicas. */
-export const requireManager = async (url: string, options: object, managers: number, name?: string): Promise<void> => {
+const managerConflict = async (url: string, options: object, managers: number, name?: string): Promise<Conflict> => {
   const protocol = await loadProtocol(url);
-  try {
-    validateOptions(protocol, managers, options);
-  } catch (error) {
-    throw error instanceof UsageError
-      ? unfit(
-          name ?? protocol.name,
-          new UsageError(`--manager-replicas ${managers}: ${error.message}`).about("manager-replicas", ...error.keys),
-        )
-      : error;
-  }
+  const refusal = refusalOfOptions(protocol, managers, options);
+  if (refusal === null) return undefined;
+  const message = `--manager-replicas ${managers}: ${refusal.message}`;
+  return new UnfitProtocol(name ?? protocol.name, message, ["manager-replicas", ...refusal.keys]);
+};
+
+/** Throws a `UsageError` unless the protocol runs with these options on the manager's replicas. */
+export const requireManager = async (...manager: Parameters<typeof managerConflict>): Promise<void> => {
+  const conflict = await managerConflict(...manager);
+  if (conflict !== undefined) throw conflict;
 };

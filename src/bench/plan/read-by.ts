@@ -2,10 +2,10 @@
 import { capabilitiesOf } from "../../sdk/core/capabilities.ts";
 import { UsageError } from "../../sdk/core/errors.ts";
 import { readKinds, type ReadKind } from "../../sdk/core/read-kind.ts";
-import { loadProtocol, validateOptions } from "../../hosts/plugins/modules.ts";
+import { loadProtocol, refusalOfOptions } from "../../hosts/plugins/modules.ts";
 import { isProtocol, type SubjectUse } from "./subject.ts";
 import { readsOfSystem } from "./systems.ts";
-import { checkFit, unfit } from "./unfit.ts";
+import { UnfitProtocol, type Conflict } from "./conflicts.ts";
 
 const readsOf = async (subject: SubjectUse): Promise<Partial<Record<ReadKind, unknown>>> => {
   if (!isProtocol(subject)) return readsOfSystem(subject);
@@ -16,7 +16,7 @@ const readsOf = async (subject: SubjectUse): Promise<Partial<Record<ReadKind, un
 /** These promise the same as a protocol's default reads, so one run may mix them. */
 const linearizable = ["index", "lease", "quorum"] as const;
 
-/** Returns the protocols to which `--read-by` applies. If none has such reads, it returns all, for `readByOf` to refuse. */
+/** Returns the protocols to which `--read-by` applies. If none has such reads, it returns all, and each has a conflict. */
 export const readersOf = async (
   typed: string | undefined,
   protocols: readonly SubjectUse[],
@@ -28,33 +28,26 @@ export const readersOf = async (
   return readers.length === 0 ? protocols : readers;
 };
 
-/** Returns the chosen kind of read. Throws a `UsageError` unless all protocols support it. */
-export const readByOf = async (
-  typed: string | undefined,
-  protocols: readonly SubjectUse[],
-  replicas: number,
-): Promise<ReadKind> => {
-  const kind = readKinds.find((each) => each === (typed?.toLowerCase() ?? "log"));
+/** Parses `--read-by`. May throw a `UsageError`. */
+export const readKindOf = (typed = "log"): ReadKind => {
+  const kind = readKinds.find((each) => each === typed.toLowerCase());
   if (kind === undefined) throw new UsageError(`--read-by ${typed}: allowed: ${readKinds.join(", ")}`).about("read-by");
-  if (kind === "log") return kind;
-  for (const subject of protocols) {
-    const { name, url, options } = subject;
-    const reads = await readsOf(subject);
-    const has = reads[kind];
-    if (has === true && isProtocol(subject) && kind !== "snapshot") {
-      const protocol = await loadProtocol(url);
-      checkFit(name, () => validateOptions(protocol, replicas, options, kind, name));
-    }
-    if (has === true) continue;
-    const why = typeof has === "string" ? `, because ${has}` : "";
-    const allowed = readKinds.filter((each) => each === "log" || reads[each] === true);
-    throw unfit(
-      name,
-      new UsageError(`--read-by ${typed}: ${name} has no such reads${why}; allowed: ${allowed.join(", ")}`).about(
-        "read-by",
-        "protocol",
-      ),
-    );
-  }
   return kind;
+};
+
+/** Returns a conflict unless the protocol supports this kind of read. */
+export const readConflict = async (kind: ReadKind, subject: SubjectUse, replicas: number): Promise<Conflict> => {
+  if (kind === "log") return undefined;
+  const { name, url, options } = subject;
+  const reads = await readsOf(subject);
+  const has = reads[kind];
+  if (has === true) {
+    if (!isProtocol(subject) || kind === "snapshot") return undefined;
+    const refusal = refusalOfOptions(await loadProtocol(url), replicas, options, kind, name);
+    return refusal === null ? undefined : new UnfitProtocol(name, refusal.message, refusal.keys);
+  }
+  const why = typeof has === "string" ? `, because ${has}` : "";
+  const allowed = readKinds.filter((each) => each === "log" || reads[each] === true);
+  const message = `--read-by ${kind}: ${name} has no such reads${why}; allowed: ${allowed.join(", ")}`;
+  return new UnfitProtocol(name, message, ["read-by", "protocol"]);
 };

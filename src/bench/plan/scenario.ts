@@ -9,8 +9,8 @@ import { spelled } from "../../sdk/core/spelling.ts";
 import { changesMembers, type Fault, type Scenario, type Step, type Target } from "../../cluster/faults/scenario.ts";
 import { unnamedSites } from "../../cluster/network/topology.ts";
 import { builtIn, fileOf } from "./catalog.ts";
-import { mayChooseFlags, NeedsFlags, type RunFlags } from "./flags.ts";
-import { fields, nameField, readLocated, readShaped, shaped, typedAs } from "../../sdk/text/shaped.ts";
+import type { ImpliedFlags, RunFlags } from "./flags.ts";
+import { fields, nameField, readShaped, typedAs } from "../../sdk/text/shaped.ts";
 import { downPrefix, forEachReplica, regionDown } from "./regions.ts";
 import { replicaNamed } from "./replica-name.ts";
 import { numberBelow, oneGroup, scoped, type GroupCounts } from "./step-scope.ts";
@@ -253,12 +253,7 @@ const shapeFor = (sites: readonly string[], groups: GroupCounts | undefined): z.
 };
 
 /** Loads a built-in scenario by name, or a file. May throw a `UsageError`. */
-export const loadScenario = (
-  spec: string,
-  sites: readonly string[],
-  groups?: GroupCounts,
-  run?: { readonly flags: RunFlags; readonly members: number },
-): Scenario => {
+export const loadScenario = (spec: string, sites: readonly string[], groups?: GroupCounts): Scenario => {
   if (spec.startsWith(downPrefix) && !existsSync(spec)) {
     const replica = replicaNamed(spec.slice(downPrefix.length), sites);
     if (replica === undefined)
@@ -270,37 +265,50 @@ export const loadScenario = (
     return regionDown(sites[replica]!, sites);
   }
   const file = fileOf("--scenario", spec, builtIn("scenarios"));
-  const document = readLocated(file, z.unknown());
-  const { replicas, spares = 0, partitions = 1 } = z.object({ needs }).safeParse(document.content).data?.needs ?? {};
-  let scenario: Scenario;
-  try {
-    // Built-in scenarios name replicas by number, whatever the sites are called.
-    scenario = shaped(document, shapeFor(file === spec ? sites : unnamedSites(sites.length), groups));
-  } catch (error) {
-    if (!(error instanceof UsageError)) throw error;
-    const isSmall = sites.length < (replicas ?? sites.length) + spares;
-    const needed = {
-      ...(isSmall && replicas !== undefined && { replicas: String(replicas) }),
-      ...(isSmall && spares > 0 && { spares: String(spares) }),
-      ...((groups?.count ?? 1) < partitions && { partitions: String(partitions) }),
-    };
-    throw new NeedsFlags(error.message, needed, `--scenario ${spec}`);
-  }
-  if (run === undefined || !mayChooseFlags(run.flags)) return scenario;
+  return readShaped(file, shapeOfFile(file === spec, sites, groups));
+};
+
+/** Built-in scenarios name replicas by number, whatever the sites are called. */
+const shapeOfFile = (isOwn: boolean, sites: readonly string[], groups: GroupCounts | undefined): z.ZodType<Scenario> =>
+  shapeFor(isOwn ? sites : unnamedSites(sites.length), groups);
+
+/** The flags that would give a scenario the cluster for which it was written. */
+export interface NeededSize {
+  readonly flags: Pick<ImpliedFlags, "replicas" | "spares" | "partitions">;
+  /** This is set if the steps also fit the number of members that the cluster has now. */
+  readonly alsoFits: number | undefined;
+}
+
+/** Compares the `needs` of the flags' scenario with a cluster of `members` and spares at `sites`. May throw a `UsageError`. */
+export const neededSizeOf = (
+  flags: RunFlags,
+  sites: readonly string[],
+  members: number,
+  groups?: GroupCounts,
+): NeededSize | undefined => {
+  const spec = flags.scenario!;
+  if (spec.startsWith(downPrefix) && !existsSync(spec)) return undefined;
+  const file = fileOf("--scenario", spec, builtIn("scenarios"));
+  const content = readShaped(file, z.unknown());
+  const stated = z.object({ needs }).safeParse(content).data?.needs ?? {};
+  if (Object.keys(stated).length === 0) return undefined;
+  const { replicas = members, spares = 0, partitions = 1 } = stated;
+  const fits = shapeOfFile(file === spec, sites, groups).safeParse(content).success;
+  const isSmall = !fits && sites.length < replicas + spares;
   // Steps that fit another cluster may mean something else there: without spares, a replacement only removes members.
-  const { flags, members } = run;
-  const isOtherSize = (replicas ?? members) !== members;
-  const hasOwnSize = isOtherSize && flags.replicas !== undefined;
-  const omitted = {
-    ...(isOtherSize &&
-      (flags.replicas ?? flags.sites ?? flags.endpoints) === undefined && { replicas: String(replicas) }),
-    ...(spares > 0 && flags.spares === undefined && !hasOwnSize && { spares: String(spares) }),
-    ...(partitions > 1 && flags.partitions === undefined && { partitions: String(partitions) }),
+  const hasOwnSize = replicas !== members && flags.replicas !== undefined;
+  const lacksSpares = spares > 0 && (isSmall || (flags.spares === undefined && !hasOwnSize));
+  // Spares take the sites of members, unless the number of members is stated.
+  const isSizeOpen = (flags.replicas ?? flags.sites ?? flags.endpoints) === undefined;
+  const lacksReplicas = isSmall || (isSizeOpen && (replicas !== members || lacksSpares));
+  const lacksPartitions = (groups?.count ?? 1) < partitions && (!fits || flags.partitions === undefined);
+  const needed = {
+    ...(lacksReplicas &&
+      stated.replicas !== undefined &&
+      flags.replicas !== String(replicas) && { replicas: String(replicas) }),
+    ...(lacksSpares && { spares: String(spares) }),
+    ...(lacksPartitions && { partitions: String(partitions) }),
   };
-  const words = Object.entries(omitted).map(([name, value]) => `--${name} ${value}`);
-  if (words.length === 0) return scenario;
-  const flag = `--scenario ${spec}`;
-  const message = `${flag}: was written for another cluster; allowed with ${words.join(" ")}`;
-  const fitsAsItIs = "replicas" in omitted && spares === 0;
-  throw new NeedsFlags(message, omitted, flag, fitsAsItIs ? `its steps also fit --replicas ${members}` : undefined);
+  if (Object.keys(needed).length === 0) return undefined;
+  return { flags: needed, alsoFits: fits && lacksReplicas && spares === 0 ? members : undefined };
 };

@@ -1,30 +1,28 @@
 /** Refuses a protocol whose timer would expire before its leader can be heard, so that no leader would last. */
-import { UsageError } from "../../sdk/core/errors.ts";
 import { majorityOf, millisecond, type Micros, type ReplicaId } from "../../sdk/core/ids.ts";
 import type { Option } from "../../sdk/core/option.ts";
 import { isFailure } from "../../cluster/faults/scenario.ts";
 import { roundTrip, type Topology } from "../../cluster/network/topology.ts";
 import { loadProtocol } from "../../hosts/plugins/modules.ts";
 import { layoutOf, type Plan } from "./planned.ts";
-import { isProtocol } from "./subject.ts";
-import { unfit } from "./unfit.ts";
+import { isProtocol, type SubjectUse } from "./subject.ts";
+import { UnfitProtocol, type Conflict } from "./conflicts.ts";
 
-export const refuseShortTimers = async (plan: Plan): Promise<void> => {
+export const timerConflict = async (plan: Plan, use: SubjectUse): Promise<Conflict> => {
   const { topology } = plan;
-  if (topology === null) return;
+  if (topology === null || !isProtocol(use)) return undefined;
   const tripMsWith = (timerMs: number): number => longestTripOf(plan, topology, timerMs * millisecond) / millisecond;
-  for (const use of plan.protocols.filter(isProtocol)) {
-    const options = (await loadProtocol(use.url)).options as Readonly<Record<string, Option>>;
-    for (const timer of Object.keys(options).filter((name) => options[name]!.exceedsRoundTrip === true)) {
-      const timerMs = use.options[timer] as number;
-      // The margin is for the work at both ends. A longer timer may turn more replicas into candidates.
-      let enough = timerMs;
-      while (enough <= tripMsWith(enough)) enough = Math.ceil(Number((1.5 * tripMsWith(enough)).toPrecision(2))) || 1;
-      if (enough === timerMs) continue;
-      const message = `--protocol ${use.name}: its ${timer} of ${timerMs} ms must exceed a leader's round trip to a majority and to each other candidate, which takes up to ${Math.round(tripMsWith(timerMs))} ms here; allowed with a longer one, such as --set ${use.name}.${timer}=${enough}`;
-      throw unfit(use.name, new UsageError(message).about(timer, "protocol", "topology", "sites"));
-    }
+  const options = (await loadProtocol(use.url)).options as Readonly<Record<string, Option>>;
+  for (const timer of Object.keys(options).filter((name) => options[name]!.exceedsRoundTrip === true)) {
+    const timerMs = use.options[timer] as number;
+    // The margin is for the work at both ends. A longer timer may turn more replicas into candidates.
+    let enough = timerMs;
+    while (enough <= tripMsWith(enough)) enough = Math.ceil(Number((1.5 * tripMsWith(enough)).toPrecision(2))) || 1;
+    if (enough === timerMs) continue;
+    const message = `--protocol ${use.name}: its ${timer} of ${timerMs} ms must exceed a leader's round trip to a majority and to each other candidate, which takes up to ${Math.round(tripMsWith(timerMs))} ms here; allowed with a longer one, such as --set ${use.name}.${timer}=${enough}`;
+    return new UnfitProtocol(use.name, message, [timer, "protocol", "topology", "sites"]);
   }
+  return undefined;
 };
 
 /** This covers the first leaders. If replicas fail, it also covers the best leader that is left without any one of them. */

@@ -1,12 +1,19 @@
 /** Reads a list in a flag or in `--set`, as in `--conflict 0,0.3,1`, as values to vary. */
+import { existsSync } from "node:fs";
 import { UsageError } from "../../sdk/core/errors.ts";
 import { notice } from "../../sdk/text/notices.ts";
-import { runDefaults } from "../plan/flags.ts";
+import { runDefaults, type RunFlags } from "../plan/flags.ts";
+import type { Option } from "../../sdk/core/option.ts";
+import { parseWhole, spelled } from "../../sdk/core/spelling.ts";
+import { evenRttOf } from "../plan/catalog.ts";
+import { hintsOf } from "../plan/distances/hints.ts";
+import { harnessOptions } from "../plan/harness-options.ts";
+import { siteList, splitSites } from "../plan/sites.ts";
+import { loadTopology, splitAtClients, topologyNames } from "../plan/topology.ts";
 import { harnessName } from "../plan/precedence.ts";
-import { haveSameKeys, isSameKey, pointOf } from "./impossible.ts";
-import { type SweepFlags } from "./overrides.ts";
+import type { Modules, SweepFlags } from "./overrides.ts";
 import { flagKeys, problemOfKey, valuesOf, variedFlags } from "./vary.ts";
-import { settingName, settingValue } from "../../sdk/core/setting.ts";
+import { settingName, settingValue, withoutOwner } from "../../sdk/core/setting.ts";
 
 /** A value of the command line that looks like a list or a range. */
 export interface List {
@@ -60,12 +67,51 @@ export const withVaried = (given: SweepFlags, list: List): SweepFlags => {
   };
 };
 
-/** Returns the list that a refusal is about. */
-export const refusedList = ({ keys }: UsageError, lists: readonly List[]): List | undefined =>
-  keys.flatMap((key) => lists.filter((list) => isSameKey(list.key, key)))[0];
+/** Returns whether the type of its flag or option accepts a list as one value. `flags` include those of the plan file. */
+export const isOneValue = ({ key, text, setting }: List, flags: RunFlags, modules: Modules): boolean => {
+  if (setting !== undefined || key === "conflict") return isOneOptionValue(key, text, modules);
+  if (existsSync(text)) return ["workload", "topology", "scenario", "costs"].includes(key);
+  if (key === "topology") {
+    const [file, clients] = splitAtClients(text);
+    return (
+      clients !== undefined &&
+      (existsSync(file) || !file.includes(",")) &&
+      !clients.split(",").slice(1).some(isTopology)
+    );
+  }
+  if (key === "sites") {
+    const sites = siteList(splitSites(text)[0]);
+    const count = (parseWhole(flags.replicas ?? "") ?? NaN) + (parseWhole(flags.spares ?? "0") ?? 0);
+    return (
+      !/@.*@/.test(text) && new Set(sites).size === sites.length && (Number.isNaN(count) || count === sites.length)
+    );
+  }
+  // In a user's topology, the name of a site may have a comma.
+  const [file] = splitAtClients(flags.topology ?? "");
+  return (
+    ["leader", "scenario"].includes(key) &&
+    existsSync(file) &&
+    loadTopology(file, hintsOf(flags)).sites.some(
+      (site) => site.includes(",") && text.toLowerCase().endsWith(site.toLowerCase()),
+    )
+  );
+};
 
-/** Returns true if one of its values is refused as the whole was, which suggests that it was meant as one, such as 0,3 for 0.3. */
-export const wasOneValue = ({ key, text }: List, ofWhole: UsageError, ofValue: UsageError): boolean => {
-  const suspects = text.split(",").slice(0, /^\d+,\d+\D*$/.test(text) ? 2 : 1);
-  return haveSameKeys(ofWhole, ofValue) && suspects.some((value) => value.trim() === pointOf(ofValue)[key]);
+const isTopology = (spec: string): boolean =>
+  existsSync(spec) || evenRttOf(spec) !== undefined || spelled(spec, topologyNames()) !== undefined;
+
+const isOneOptionValue = (key: string, text: string, modules: Modules): boolean => {
+  const options = [...modules.map(({ module }) => module.options), harnessOptions].flatMap(
+    (declared) => (declared as Record<string, Option | undefined>)[withoutOwner(key)] ?? [],
+  );
+  // `--vary` would take this name for the flag.
+  if (options.length === 0) return flagKeys.includes(key) || key === "conflict";
+  const accepts = (value: string): boolean =>
+    options.every((option) => ("read" in option ? existsSync(value) : option.parse(value) !== undefined));
+  // If 0,3 is no valid list, it was probably meant as 0.3, and the refusal of the whole says so.
+  return (
+    accepts(text) ||
+    (/^\d+,\d+\D*$/.test(text) &&
+      !text.split(",").every((value) => options.some((option) => option.parse(value) !== undefined)))
+  );
 };

@@ -32,6 +32,13 @@ export interface PlanFile {
   locationOf(key: string | undefined): string;
 }
 
+/** These flags define the experiment of a plan. A sweep never drops them, because its results would answer a different question. */
+export const experimentKeys = ["protocol", "topology", "sites", "workload", "scenario"] as const;
+
+/** Returns the values that a plan sets or varies for a flag. */
+export const textsIn = ({ run, axes }: PlanFile, key: (typeof experimentKeys)[number]): readonly string[] =>
+  axes.find((axis) => axis.key === key)?.texts ?? [run[key] ?? []].flat();
+
 export const planNames = (): string[] => [...builtIn("plans").keys()];
 
 const scalar = z

@@ -1,9 +1,8 @@
 /** Plans further points of a sweep from the flags of its stored points. */
-import { UsageError } from "../../sdk/core/errors.ts";
 import { whileInDoubt } from "../plan/enough.ts";
 import type { RunFlags } from "../plan/flags.ts";
-import { withoutIdleOptions } from "../plan/option-needs.ts";
-import { exactPlanOf } from "../plan/plan.ts";
+import { draftsIn } from "../plan/draft.ts";
+import { dropUnused } from "../plan/drop.ts";
 import type { Plan } from "../plan/planned.ts";
 import { askedFor } from "../plan/upgrade.ts";
 import type { RunResult, Varied } from "../result/result.ts";
@@ -68,11 +67,8 @@ const movedTo = (flags: RunFlags, key: string, text: string): RunFlags => {
   return variedFlags.some((flag) => flag === key) ? { ...flags, [key]: text } : flags;
 };
 
-const planIfValid = (flags: RunFlags, cwd: string): Promise<Plan | null> =>
-  withoutIdleOptions(flags, (own) => exactPlanOf(own, cwd)).then(
-    ({ plan }) => plan,
-    (error: unknown) => {
-      if (error instanceof UsageError) return null;
-      throw error;
-    },
-  );
+const planIfValid = async (flags: RunFlags, cwd: string): Promise<Plan | null> => {
+  const draftOf = draftsIn(cwd);
+  const { plan, conflicts } = await draftOf(dropUnused(await draftOf(flags)));
+  return conflicts.length === 0 ? plan! : null;
+};

@@ -1,5 +1,5 @@
 /** Reads a saved case. In version 1 of the format, some names had other owners, so its settings are migrated. */
-import { findLoad } from "../../bench/plan/plan.ts";
+import { findLoad } from "../../bench/plan/draft.ts";
 import { runDefaults } from "../../bench/plan/flags.ts";
 import { hasOption } from "../../bench/plan/precedence.ts";
 import { isBuiltInName, loadProtocols } from "../../bench/plan/protocols.ts";

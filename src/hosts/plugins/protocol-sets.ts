@@ -10,9 +10,7 @@ export const calibratedByDefault = calibrated;
 
 const all = [...listed.leaders, ...listed.leaderless].sort();
 
-export const protocolSets: ReadonlyMap<string, readonly string[]> = new Map(
-  Object.entries({ all, ...listed, every: all }),
-);
+export const protocolSets: ReadonlyMap<string, readonly string[]> = new Map(Object.entries({ all, ...listed }));
 
 /** Returns the names of the sets, separated by commas. */
 export const setNames = (): string => [...protocolSets.keys()].join(", ");

@@ -106,6 +106,7 @@ export const file = <T>(doc: string, read: (text: string) => T): FileOption<T> =
 export const milliseconds = (value: number, min: number, max: number, doc: string): Option<number> => ({
   ...wholeNumber(value, min, max, doc),
   allowed: `milliseconds, a whole number in ${min}..${max}`,
+  scales: true,
   parse(text) {
     const micros = parseDuration(text);
     return parseWhole(micros === undefined ? text : String(micros / millisecond), min, max);

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { refuseConnections } from "../../../src/bench/plan/connections.ts";
-import { runDefaults, withNeededFlags } from "../../../src/bench/plan/flags.ts";
+import { connectionConflict } from "../../../src/bench/plan/connections.ts";
+import { runDefaults } from "../../../src/bench/plan/flags.ts";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import { compareResults } from "../../../src/bench/analysis/comparison.ts";
 import { conditions } from "../../../src/bench/result/conditions.ts";
@@ -17,8 +17,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 const own = "connections=per-client";
 const flagsOf = (given) => ({ ...runDefaults, protocol: ["raft"], set: [own], ...given });
-const planned = (given) =>
-  withNeededFlags(flagsOf(given), new Set(Object.keys(given)), (flags) => planOf(flags, folder));
+const planned = (given) => planOf(flagsOf(given), folder, { given: new Set(Object.keys(given)) });
 
 describe("the option implies TCP", () => {
   test.each([{}, { set: ["connections=shared"] }, { scenario: "leader-busy" }])("with %j", async (given) => {
@@ -59,7 +58,8 @@ const kernel = (file) => (file.endsWith("limits") ? "Max open files   1000   100
 
 const check = async (clients, given) => {
   const plan = await planned({ ...given, replicas: "5", clients: "2" });
-  refuseConnections({ ...plan, clientsPerSite: clients }, kernel);
+  const conflict = connectionConflict({ ...plan, clientsPerSite: clients }, kernel);
+  if (conflict) throw conflict;
 };
 
 describe("on a machine with 1,000 open files and 500 ports", () => {
@@ -73,12 +73,6 @@ describe("on a machine with 1,000 open files and 500 ports", () => {
     await check(most, given);
     await expect(check(most + 1, given)).rejects.toThrow(limit);
   });
-});
-
-test("in threads, the plan independent-clients loses its question", async () => {
-  const flags = flagsOf({ set: [], transport: "inproc" });
-  const sweep = { flags, typed: new Set(["transport"]), vary: [], plan: "independent-clients" };
-  expect((await planSweep(sweep, folder)).asked).not.toHaveProperty("question");
 });
 
 describe("a result", () => {

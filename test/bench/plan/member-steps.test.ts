@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Fault } from "../../../src/cluster/faults/scenario.ts";
-import { refuseFixedMembers, refuseNoMembers } from "../../../src/bench/plan/member-steps.ts";
+import { fixedMembersConflict, refuseNoMembers } from "../../../src/bench/plan/member-steps.ts";
 import type { SubjectUse } from "../../../src/bench/plan/subject.ts";
 
 const refusal = (replicas: number, ...faults: readonly Fault[]): string => {
@@ -60,9 +60,9 @@ const subject = (name: string): SubjectUse => ({
 test("a protocol whose members do not change is refused with its reason, where they are to", async () => {
   const [raft, epaxos] = [subject("raft"), subject("epaxos")];
   const remove = { name: "s", steps: [{ at: 0, fault: { type: "remove", replica: 0 } as const }] };
-  await refuseFixedMembers([epaxos], null, 0);
-  await refuseFixedMembers([raft], remove, 1);
+  expect(await fixedMembersConflict(epaxos, null, 0)).toBeUndefined();
+  expect(await fixedMembersConflict(raft, remove, 1)).toBeUndefined();
   const refused = "--protocol epaxos: its members do not change, because every replica leads instances, ";
-  await expect(refuseFixedMembers([raft, epaxos], null, 1)).rejects.toThrow(refused);
-  await expect(refuseFixedMembers([raft, epaxos], remove, 0)).rejects.toThrow(refused);
+  expect((await fixedMembersConflict(epaxos, null, 1))?.message).toContain(refused);
+  expect((await fixedMembersConflict(epaxos, remove, 0))?.message).toContain(refused);
 });

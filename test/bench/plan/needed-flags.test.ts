@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { runDefaults, withNeededFlags, type RunFlags } from "../../../src/bench/plan/flags.ts";
+import { runDefaults, type RunFlags } from "../../../src/bench/plan/flags.ts";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import { readByOfRun, runsOf } from "../../../src/bench/plan/planned.ts";
 import { replayOf } from "../../../src/bench/plan/replay.ts";
@@ -22,8 +22,7 @@ const fileWith = (name: string, content: object): string => {
 
 type Given = Partial<RunFlags>;
 const flagsOf = (given: Given): RunFlags => ({ ...runDefaults, protocol: ["raft"], set: [], ...given });
-const planned = (given: Given) =>
-  withNeededFlags(flagsOf(given), new Set(Object.keys(given)), (flags) => planOf(flags, folder));
+const planned = (given: Given) => planOf(flagsOf(given), folder, { given: new Set(Object.keys(given)) });
 const swept = async (given: Given, vary: string[], plan?: string) => {
   const typed = new Set(["protocol", ...Object.keys(given)]);
   return (await planSweep({ flags: flagsOf(given), typed, vary, plan }, folder)).points.map((point) => point.plan);

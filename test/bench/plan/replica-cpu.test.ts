@@ -3,7 +3,7 @@ import { runDefaults, type RunFlags } from "../../../src/bench/plan/flags.ts";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import { layoutOf, runsOf } from "../../../src/bench/plan/planned.ts";
 import { replayOf } from "../../../src/bench/plan/replay.ts";
-import { nodesOf, replicaCpuOf } from "../../../src/bench/plan/replica-cpu.ts";
+import { nodesOf, replicaCpuOf, shareConflict } from "../../../src/bench/plan/replica-cpu.ts";
 import { onNotice } from "../../../src/sdk/text/notices.ts";
 import { planSweep } from "../../../src/bench/sweep/plan.ts";
 
@@ -52,7 +52,7 @@ test("auto counts no hardware threads, and a share that needs them gets a notice
 });
 
 test("what cannot work is refused", async () => {
-  expect(() => replicaCpuOf("0.4", 5, 1, 2, 2)).toThrow("allowed: auto, or at most 0.3333");
+  expect(shareConflict("0.4", 0.4, 5, 2)?.message).toContain("allowed: auto, or at most 0.3333");
   await expect(planWith({ transport: "inproc" })).rejects.toThrow("allowed with --transport tcp");
   await expect(planWith({ transport: "sim" })).rejects.toThrow("allowed with --transport tcp");
   await expect(planWith({ protocol: [], cluster: "c.yaml" })).rejects.toThrow("--replica-cpu with --cluster");

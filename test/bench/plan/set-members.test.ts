@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { runDefaults } from "../../../src/bench/plan/flags.ts";
 import { planOf } from "../../../src/bench/plan/plan.ts";
+import { upgraded } from "../../../src/bench/plan/upgrade.ts";
 import { planSweep } from "../../../src/bench/sweep/plan.ts";
 import { rank } from "../../../src/extras/studies/rank/rank.ts";
 import { listPlugins } from "../../../src/hosts/plugins/modules.ts";
@@ -13,9 +14,8 @@ const namesIn = ({ protocols }) => protocols.map(({ name }) => name);
 const sweepOf = (protocol, vary, more?) =>
   planSweep({ flags: flagsOf(protocol, more), typed: new Set(["protocol", "transport"]), vary: [vary] }, ".");
 
-test("all and every have each protocol that orders commands", () => {
+test("all has each protocol that orders commands", () => {
   expect(new Set(protocolSets.get("all"))).toEqual(new Set(listPlugins("protocol").filter((name) => name !== "abd")));
-  expect(protocolSets.get("every")).toEqual(protocolSets.get("all"));
 });
 
 test.each([
@@ -44,6 +44,13 @@ test("a sweep has the same members at all points, and is refused if they lack wh
   const { points } = await sweepOf("leaderless", "replicas=5,3", { set: ["atlas.f=2"] });
   expect(points.map(({ plan }) => namesIn(plan).join())).toEqual(["epaxos,mencius,tempo", "epaxos,mencius,tempo"]);
   await expect(sweepOf("leaderless", "f=1,2", { replicas: "3" })).rejects.toThrow(/f=2 needs 5 replicas/);
+});
+
+test("a stored plan that names the set every names all", async () => {
+  await expect(planOf(flagsOf("every", {}), ".")).rejects.toThrow(UsageError);
+  const plan = await planOf(flagsOf("raft", {}), ".");
+  const { typed } = await upgraded({ ...plan, typed: { ...plan.typed, protocol: ["Every,abd", "every-one=raft"] } });
+  expect(typed.protocol).toEqual(["all,abd", "every-one=raft"]);
 });
 
 const ranked = async (protocol) => {

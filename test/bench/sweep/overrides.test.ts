@@ -5,8 +5,7 @@ import { afterAll, describe, expect, test } from "vitest";
 import { runDefaults, type RunFlags } from "../../../src/bench/plan/flags.ts";
 import type { Plan } from "../../../src/bench/plan/planned.ts";
 import { automaticShare } from "../../../src/bench/plan/replica-cpu.ts";
-import { experimentKeys, textsIn } from "../../../src/bench/sweep/impossible.ts";
-import { loadPlan } from "../../../src/bench/sweep/plan-file.ts";
+import { experimentKeys, loadPlan, textsIn } from "../../../src/bench/sweep/plan-file.ts";
 import { planSweep } from "../../../src/bench/sweep/plan.ts";
 import { planPoints } from "../../../src/bench/sweep/refine.ts";
 import { builtInPlugin } from "../../../src/hosts/plugins/modules.ts";
@@ -95,7 +94,13 @@ describe("drawn plans and flags", () => {
       const run = { protocol: ["raft", "b=multipaxos"], ...file.flags, set: Object.fromEntries(file.set) };
       const set = typed.set.map(([key, value]) => `${key}=${value}`);
       const vary = typed.vary.map(([key, values]) => `${key}=${values.join(",")}`);
-      const { points } = await swept(saved(run, Object.fromEntries(file.vary)), { ...typed.flags, set }, vary);
+      const sweep = swept(saved(run, Object.fromEntries(file.vary)), { ...typed.flags, set }, vary);
+      // A value for one protocol would make the labels of a whole axis false.
+      const hidesAxis = [...typed.set, ...typed.vary].some(([key]) =>
+        file.vary.some(([axis]) => [`raft.${axis}`, `b.${axis}`].includes(key)),
+      );
+      if (hidesAxis) return expect(sweep).rejects.toThrow("would also hold in the runs that are labelled");
+      const { points } = await sweep;
       for (const { varied, plan } of points)
         for (const [key, value] of [...Object.entries({ ...varied, ...typed.flags }), ...typed.set])
           expect([key, ...new Set(valuesIn(plan, key))]).toEqual([key, `${value}`]);
@@ -237,6 +242,22 @@ describe("flags never drop what a plan is about", () => {
     const { asked } = await swept("who-wins", { replicas: "7", protocol: ["raft"], topology: "lan" });
     expect(asked!.question).toBeUndefined();
     expect(asked!.measure).toEqual(loadPlan("who-wins").asked.measure);
+  });
+
+  test.each<[string, Partial<RunFlags>, string]>([
+    ["three-zones", { transport: "inproc" }, "varies diskSync"],
+    ["conflict-rate", { workload: "zipf" }, "varies conflict"],
+    ["capacity", { rate: "500" }, "--rate"],
+    ["capacity", { transport: "sim" }, "--costs"],
+    ["independent-clients", { transport: "inproc" }, "connections=per-client"],
+    ["ycsb-partitions", { topology: "even-900ms" }, "electionTimeout"],
+  ])("%s with %j could not answer its question", simulation, (plan, typed, subject) =>
+    expectUsageError(swept(plan, typed), subject),
+  );
+
+  test.each(["diskSync=1ms", "run.diskSync=1ms"])("%s gives an axis one value", async (setting) => {
+    const { points } = await swept("three-zones", { protocol: ["raft"], set: [setting] });
+    expect(points.map(({ plan }) => plan.harness.diskSync)).toEqual([1000]);
   });
 
   test("the values of a workload's option are workloads", simulation, async () => {

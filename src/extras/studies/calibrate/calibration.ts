@@ -6,10 +6,9 @@ import { UsageError } from "../../../sdk/core/errors.ts";
 import { evenTopology } from "../../../cluster/network/topology.ts";
 import { costOf, rareCostOf, type RareCosts } from "../../../hosts/sim/costs.ts";
 import { costsOf, type CostFile } from "../../../bench/plan/cost-file.ts";
-import { planOf } from "../../../bench/plan/plan.ts";
+import { planWithoutUnused } from "../../../bench/plan/plan.ts";
 import type { Plan } from "../../../bench/plan/planned.ts";
 import { isSetIn, type RunFlags } from "../../../bench/plan/flags.ts";
-import { withoutIdleOptions } from "../../../bench/plan/option-needs.ts";
 import { harnessName, harnessOptionsIn } from "../../../bench/plan/precedence.ts";
 import type { RunResult } from "../../../bench/result/result.ts";
 import { fitCosts, significant, type Fit, type Fitted, type Sample } from "./fit.ts";
@@ -58,9 +57,9 @@ export const planCalibration = async (
     isHeldOut = false,
   ): Promise<CalibrationPoint> => {
     const wanted = { ...flags, ...(!isHeldOut && { "replica-cpu": undefined }), clients: String(count), ...more };
-    const { plan, idle } = await withoutIdleOptions(wanted, (own) => planOf(own, cwd));
+    const { plan, unused } = await planWithoutUnused(wanted, cwd);
     // An option need not have an effect on every variant, as `split` has none with `batch=1`.
-    if (other === "" && idle.length > 0) throw idle[0]!;
+    if (other === "" && unused.length > 0) throw unused[0]!;
     return { clients: count, other, plan, isHeldOut };
   };
   const plain = await Promise.all(clients.map((count) => point(count, "", {})));

@@ -10,7 +10,7 @@ import { type Mix, theoryOf } from "./latency.ts";
 import { type Choice, type RankedKind, remainingSites } from "./row.ts";
 import { bestPlacements, countOf, fastestOrder, ordersAt, type Progress, refuseTooMany } from "./search.ts";
 import type { Estimate, Goal } from "./target.ts";
-import { noticeLeftOut, setOf } from "../../../bench/plan/set-members.ts";
+import { noticeLeftOut, setOf } from "../../../bench/plan/drop.ts";
 
 export interface Candidate {
   readonly choice: Choice;

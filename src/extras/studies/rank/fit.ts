@@ -1,17 +1,12 @@
 /** Leaves out the choices that `run` would refuse. Their plans are derived from one, so nothing else checks their leaders. */
-import { UsageError } from "../../../sdk/core/errors.ts";
+import type { UsageError } from "../../../sdk/core/errors.ts";
 import type { Plan } from "../../../bench/plan/planned.ts";
-import { noticeLeftOut, setOf } from "../../../bench/plan/set-members.ts";
-import { refuseShortTimers } from "../../../bench/plan/short-timers.ts";
+import { noticeLeftOut, setOf } from "../../../bench/plan/drop.ts";
+import { timerConflict } from "../../../bench/plan/short-timers.ts";
 
-export const refusalOf = (plan: Plan): Promise<UsageError | null> =>
-  refuseShortTimers(plan).then(
-    () => null,
-    (error: unknown) => {
-      if (error instanceof UsageError) return error;
-      throw error;
-    },
-  );
+/** The plan of a choice has one protocol. */
+export const refusalOf = async (plan: Plan): Promise<UsageError | null> =>
+  (await timerConflict(plan, plan.protocols[0]!)) ?? null;
 
 /** Throws a `UsageError` if nothing is left, or if no choice is left of a protocol that the user has named. */
 export async function fitting<T extends { readonly plan: Plan }>(choices: readonly T[]): Promise<T[]> {

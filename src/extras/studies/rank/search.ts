@@ -23,19 +23,19 @@ export async function plansOf(
   sizes: readonly number[],
   choice: SiteChoice | undefined,
   cwd: string,
+  given?: ReadonlySet<string>,
 ): Promise<Plan[]> {
   const plans: Plan[] = [];
   for (const size of sizes.length === 0 ? [undefined] : sizes) {
     const own = { ...flags, replicas: size?.toString() };
-    if (choice === undefined) plans.push(await planOf(own, cwd));
+    if (choice === undefined) plans.push(await planOf(own, cwd, { given }));
     else if (size === undefined || (size === choice.regions.length && sizes.length === 1))
-      plans.push(ordersAt(await planOf(own, cwd), choice, choice.regions)[0]!);
+      plans.push(ordersAt(await planOf(own, cwd, { given }), choice, choice.regions)[0]!);
     else {
       const first = firstPlacement(choice, size);
-      // This plan stands for all placements, so the distances of the first must not make a protocol unfit.
-      const given = choice.topologyAt(first);
-      const topology = { ...given, rttMs: given.rttMs.map((row) => row.map((ms) => Math.min(ms, 1))) };
-      plans.push(ordersAt(await planOf(own, cwd, { topology, replicas: size }), choice, first)[0]!);
+      // This plan stands for all placements, so fit.ts checks the timers for each.
+      const placement = { topology: choice.topologyAt(first), replicas: size };
+      plans.push(ordersAt(await planOf(own, cwd, { given, placement }), choice, first)[0]!);
     }
   }
   return plans;
