@@ -152,7 +152,10 @@ export class SimulatedFaults implements Actor, FaultHost, GroupStepsHost, MovesH
   /** Heals what the scenario has left broken, because the load is over. */
   end(now: Micros): void {
     for (const steps of this.groups) steps.end(now);
+    const before = this.#events.length;
     this.#injector.end();
+    // The clock stands at the latest event, which in a quiet cluster came long before the load ended.
+    for (const event of this.#events.slice(before)) Object.assign(event, { at: now - this.#opens });
   }
 
   // --- GroupStepsHost and MovesHost ---

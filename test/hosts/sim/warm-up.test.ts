@@ -30,3 +30,12 @@ test("a warm-up ends when throughput is steady, and is not measured; faults coun
 test("it ends at its limit in any case, and says so", () => {
   expect(run({ warmup: second }).warmedUp).toEqual({ took: second, transient: null });
 });
+
+test("the heal after the load counts from its end, also if the cluster fell quiet earlier", () => {
+  const scenario = { name: "isolate", steps: [{ at: 0, fault: { type: "isolate", replica: 0 } }] } as const;
+  const { faultEvents } = run({ scenario, untilSteady: false, warmup: 10 * millisecond });
+  expect(faultEvents.map(({ at, fault }) => [at, fault.type])).toEqual([
+    [0, "isolate"],
+    [second, "heal"],
+  ]);
+});
