@@ -1,4 +1,7 @@
-import { expect, test } from "vitest";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
 import { answerFieldsOf } from "../../src/bench/analysis/answer-fields.ts";
 import { flawBeside, sampleOf } from "../../src/bench/analysis/lead.ts";
 import { longestWait } from "../../src/bench/result/metric.ts";
@@ -8,6 +11,7 @@ import { Recorder } from "../../src/cluster/measure/recorder.ts";
 import { overallTables } from "../../src/report/page/page.ts";
 import { inBrief } from "../../src/report/paper/caption.ts";
 import { compactTables } from "../../src/report/paper/compact-tables.ts";
+import { renderPaper } from "../../src/report/paper/index.ts";
 import { answerScreen, answersOf, servedOfRun } from "../../src/report/terminal/answer.ts";
 import { briefSummary } from "../../src/report/terminal/brief.ts";
 import { decidedBy, isDoubt, resultOf, run, sectionsOf, sourceOf } from "./fixture.ts";
@@ -151,6 +155,34 @@ test("the other tables agree with the answer, and all have rows", () => {
         .map((row) => row[1]),
     ).toEqual(["stopped", expect.stringContaining("(3 of 5 sites)")]);
   expect(inBrief(setting).join()).toContain("ask=own");
+});
+
+test("a paper names its tables of service, and each panel's caption has its notes", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "paxbench-paper-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const both = [0, 1].flatMap((conflict) => sweep.runs.map((one) => ({ ...one, varied: { ...one.varied, conflict } })));
+  const source = sourceOf(decidedBy("longestWait", both));
+  const files = await renderPaper([source], [{ ...sectionsOf(source)[0], figures: [] }], folder);
+  const names = files.slice(0, 6).map((file) => /table-([a-z]+)/.exec(file)[1]);
+  expect(names).toEqual(["served", "served", "best", "best", "recovered", "recovered"]);
+  const first = readFileSync(join(folder, files[0]), "utf8");
+  expect(first).toContain("A site is cut off if");
+  expect(first).toContain("{@{}lrr@{}}");
+});
+
+test("a ramp counts the sites before it gives the highest rates", () => {
+  const steps = [10, 20].flatMap((rate) => runs.map((one) => ({ ...one, varied: { rate } })));
+  const knees = runs.map(({ protocol }) => ({
+    protocol,
+    rateOpsPerSec: null,
+    responseP99Ms: null,
+    brokeAtOpsPerSec: 10,
+  }));
+  const [{ answer }] = sectionsOf(sourceOf({ ...decidedBy("throughput", steps), knees }));
+  expect(answer.parts.map(({ table }) => table.title)).toEqual([
+    expect.stringContaining("Sites served"),
+    "Highest sustained rates",
+  ]);
 });
 
 test("a site has not stalled while another load generator got its replies", () => {

@@ -65,12 +65,12 @@ export async function renderPaper(
   };
   for (const { setting, key, answer, tables: own } of sections) {
     const [about, comments] = [inBrief(withSpokenNames(setting)), aboutSetting(setting)];
-    const name = `best${key === null ? "" : endingOf({ key })}${suffix(setting)}`;
-    // The first table gets the plain name, so it must be the one that decides, which has the sentences.
-    for (const { table } of (answer?.parts ?? []).toSorted((a, b) => +!a.sentences[0] - +!b.sentences[0]))
+    const ending = (key === null ? "" : endingOf({ key })) + suffix(setting);
+    // The first table of a name gets it without a number, so the one that decides must precede the extra ones.
+    for (const { table, service = "best" } of (answer?.parts ?? []).toSorted((a, b) => +!!a.isExtra - +!!b.isExtra))
       if (table)
         addTable(
-          { ...gridOf(table), name, title: "" },
+          { ...gridOf(table), name: service + ending, title: "" },
           [table.title, ...(table.caption ?? table.notes), ...about],
           comments,
         );

@@ -169,7 +169,7 @@ function down(columns: readonly Column[]): number[][] {
 
 function tabular(columns: readonly Column[], rows: readonly number[]): string {
   const sides = columns.map(({ texts }) =>
-    texts.some((text) => decimalsOf(text) !== null) ||
+    texts.some((text) => decimalsOf(text) !== null || /^\W*\d.* of \d/.test(text)) ||
     texts.every((text) => /^(?:[\d–]|$)/.test(text) && !/[a-z]{4}/.test(text))
       ? "r"
       : "l",
