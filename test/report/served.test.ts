@@ -14,6 +14,7 @@ import { compactTables } from "../../src/report/paper/compact-tables.ts";
 import { renderPaper } from "../../src/report/paper/index.ts";
 import { answerScreen, answersOf, servedOfRun } from "../../src/report/terminal/answer.ts";
 import { briefSummary } from "../../src/report/terminal/brief.ts";
+import { saturationSummary } from "../../src/report/terminal/saturation-summary.ts";
 import { decidedBy, isDoubt, resultOf, run, sectionsOf, sourceOf } from "./fixture.ts";
 
 const events = [{ atMs: 2000, fault: { type: "cut", from: 0, to: 1 } }];
@@ -74,7 +75,9 @@ test("a run names the sites before its figures, and no warning repeats them", ()
     "Protocol A | stopped | all | – | –",
   ]);
   expect(answers[0].notes.filter(isDoubt)).toEqual([]);
-  expect(briefSummary(runs, [], servedOfRun(answers))).toMatch(/3 of 5[^]*ops\/s.*longest wait[^]* stopped\n/);
+  expect(briefSummary(runs, [], servedOfRun(answers))).toMatch(
+    /3 of 5[^]*ops\/s.*longest wait[^]* stopped\n.* 100 ms \(3 of 5 sites\)\n/,
+  );
 });
 
 test("a sweep counts the sites first, and a short wait or latency at few sites says so, and does not win", () => {
@@ -176,9 +179,12 @@ test("a ramp counts the sites before it gives the highest rates", () => {
     protocol,
     rateOpsPerSec: null,
     responseP99Ms: null,
-    brokeAtOpsPerSec: 10,
+    brokeAtOpsPerSec: null,
+    rule: "all requests are answered",
   }));
-  const [{ answer }] = sectionsOf(sourceOf({ ...decidedBy("throughput", steps), knees }));
+  const ramp = { ...decidedBy("throughput", steps), knees };
+  expect(saturationSummary(ramp, "brief")).toMatch(/3 of 5[^]*sustained none/);
+  const [{ answer }] = sectionsOf(sourceOf(ramp));
   expect(answer.parts.map(({ table }) => table.title)).toEqual([
     expect.stringContaining("Sites served"),
     "Highest sustained rates",

@@ -2,7 +2,7 @@
 import { isDegraded } from "../../bench/analysis/degraded.ts";
 import { faultSpansOf } from "../../bench/analysis/outage.ts";
 import type { RunResult } from "../../bench/result/result.ts";
-import { isStopped, servedAll, servedIn, serviceIn } from "../../bench/analysis/served.ts";
+import { isStopped, servedAll, servedIn, serviceIn, unservedIn } from "../../bench/analysis/served.ts";
 import { rangeText } from "../../sdk/core/lists.ts";
 
 /**
@@ -26,6 +26,10 @@ export const lapseText = (runs: readonly RunResult[]): string => (runs.every(ser
 /** Returns a cell that cannot pass for a value of all sites: "stopped", or "40.1 (3 of 5 sites)". */
 export const withSitesServed = (value: string, runs: readonly RunResult[]): string =>
   runs.some(isStopped) ? servedText(runs) : runs.every(servedAll) ? value : `${value} (${servedText(runs)})`;
+
+/** A wait never covers the target of a fault, so its cell counts the sites only if another one was not served. */
+export const waitWithSitesServed = (value: string, runs: readonly RunResult[]): string =>
+  runs.flatMap(unservedIn).some(({ healthy }) => healthy) ? withSitesServed(value, runs) : value;
 
 /** Returns whether an answer says whom a run served. Replicas that are down from the start are a condition of the run, and its usual figures cover all that follows. */
 export const hasService = (run: RunResult): boolean =>

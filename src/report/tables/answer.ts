@@ -1,6 +1,6 @@
 /** The tables of an answer: one metric for each series and point, or the winners of each point. */
 import { isStall } from "../../bench/result/metric.ts";
-import { servedShareOf, unservedIn } from "../../bench/analysis/served.ts";
+import { servedShareOf } from "../../bench/analysis/served.ts";
 import { mean } from "../../sdk/core/lists.ts";
 import { captionOfMarks, keyOfMarks, markOf, marks } from "../findings/marks.ts";
 import { type Metric, nounInTable } from "../findings/metrics.ts";
@@ -10,7 +10,7 @@ import { contenders, hasStopped, medians, type Standing, toleratedBy, valueText 
 import type { Doubt } from "../findings/reasons.ts";
 import { keyOfMap, winnersOf } from "../findings/winners.ts";
 import { capitalized, phrase } from "../findings/words.ts";
-import { servedText, withSitesServed } from "../series/served.ts";
+import { servedText, waitWithSitesServed, withSitesServed } from "../series/served.ts";
 import { titleOf, withUnit } from "../series/sweep-points.ts";
 import { isBaseline } from "../verdict.ts";
 import { plainCell, plainColumn, type Table } from "./table.ts";
@@ -111,10 +111,7 @@ function cellOf(measure: Metric["measure"], name: string, standing: Standing): s
   if (own.some(hasStopped)) return servedText(runs);
   const [found] = contenders(measure, own);
   if (found === undefined) return "–";
-  const value = markOf(name, standing) + valueText(found);
-  // The wait never covers the target of a fault.
-  const isWhole = isStall(measure) && !runs.flatMap(unservedIn).some(({ healthy }) => healthy);
-  return isWhole ? value : withSitesServed(value, runs);
+  return (isStall(measure) ? waitWithSitesServed : withSitesServed)(markOf(name, standing) + valueText(found), runs);
 }
 
 /** The map has a row for each panel, and a column for each value of the key. */

@@ -75,7 +75,7 @@ export function servedTable(points: readonly Point[]): AnswerTable | null {
     ...(hasCutOff
       ? ["A site is cut off if its own replica stopped serving. Another replica may serve its clients."]
       : []),
-    ...timeoutNotes(all),
+    ...lateSwitchNotes(all),
   ];
   const title = "Sites served during the fault";
   if (points[0]!.key !== null) {
@@ -133,7 +133,7 @@ function stopNotes(points: readonly Point[]): string[] {
   return [`Stopped means that no site was served. That lasted until the run ended for ${locations}.`];
 }
 
-function timeoutNotes(runs: Runs): string[] {
+function lateSwitchNotes(runs: Runs): string[] {
   const timeouts = runs
     .filter((run) => !isStopped(run))
     .flatMap(unservedSites)
