@@ -8,6 +8,7 @@
  * - `<!-- table: MEASURE -->` precedes a table. The page chooses its rows, and each begins with a protocol or a
  *   published figure in back quotes, or with a kind of read if that varies. A sweep has a column for each point. A row whose
  *   label ends in "closed form" gets the values of closed-forms.ts. A cell with "–" stays as it is.
+ * - `<!-- table: served -->` precedes a copy of the table of the sites served, as the command prints it.
  * - `<!-- table: variations -->` precedes a table whose rows have further flags of the sweep in their second column, and
  *   who wins with those in their third. A row's `--plan` replaces that of the command.
  * - `<!-- plot: NAME -->` precedes an image, which becomes a copy of that plot. With `NAME over closed form`, that form is
@@ -31,7 +32,7 @@ import type { RunResult } from "../../src/bench/result/result.ts";
 import { commandsOf, pageAt, pages, root } from "../docs/markdown.ts";
 import { predictionOf } from "./closed-forms.ts";
 import { pictures } from "./pictures.ts";
-import { agreementTable, sweepTable, variationTable } from "./tables.ts";
+import { agreementTable, servedTable, sweepTable, variationTable } from "./tables.ts";
 
 const { values, positionals } = parseArgs({
   options: { keep: { type: "boolean" }, live: { type: "boolean" } },
@@ -139,6 +140,7 @@ const refreshed = async (text: string, images: string): Promise<string> => {
   for (const [, folder] of text.matchAll(/<!-- example: (\S+) -->/g))
     writeExample(dirname(plots!), join(images, folder!));
   return text.replaceAll(/(?<=<!-- table: (\S+) -->\n)(?:\|.*\n)+/g, (table, measure: string) => {
+    if (measure === "served") return servedTable(table, readResult(result, "."));
     if (measure === "variations")
       return variationTable(table, commands.at(-1)!, (words) => readResult(resultOf(words), "."));
     return measure === "agreement"

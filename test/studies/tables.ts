@@ -86,6 +86,12 @@ export const sweepTable = (
   return tableOf([head![0]!, ...points.map(([point]) => point)], filled);
 };
 
+/** Returns the answer's own table of the sites served. Only the page's first heading stays. */
+export const servedTable = (table: string, result: ResultFile): string => {
+  const [head, ...rows] = answersOf(result)[0]!.parts.find(({ service }) => service === "served")!.table!.cells;
+  return tableOf(head!.with(0, rowsOf(table)[0]![0]!), rows);
+};
+
 /** Writes into the last column how many of each figure's values are within its tolerance. */
 export const agreementTable = (table: string, { figures, incomplete }: ReproductionFile): string => {
   if (incomplete) throw new Error("incomplete runs");
