@@ -179,3 +179,10 @@ test.each([
   expect(first).toMatchObject(end);
   expect(100 - 100 * 10 ** -first.nines).toBeCloseTo(97.5, 0);
 });
+
+test("a long condition is broken into lines, so that it does not widen the picture", () => {
+  const topology = Array.from({ length: 13 }, (_, index) => `ap-southeast-${index}`).join(", ");
+  const [{ spec }] = figuresOf(sourceOf(resultOf(run(0, { topology }))));
+  expect(spec.title.subtitle.join(" ")).toContain(topology);
+  expect(spec.title.subtitle.filter((line) => line.length > 120)).toEqual([]);
+});
