@@ -22,9 +22,11 @@ function fastestAfterLoss({ topology, replicas, readBy, workload }: Plan): numbe
   return (1 - localShare) * Math.min(...trips) || shortestMs;
 }
 
+const needsTail = (goal: Goal): boolean => goal.by === "p99" || goal.hasTarget;
+
 /** Returns how many requests each client at the slowest site should complete: usually, and at most for a figure in doubt. */
 function roundsFor({ clientsPerSite }: Plan, goal: Goal): readonly [usual: number, most: number] {
-  const { usual, most } = goal.by === "p99" || goal.hasTarget ? constants.tailSamples : constants.samples;
+  const { usual, most } = needsTail(goal) ? constants.tailSamples : constants.samples;
   // A run cannot tell when it has had enough requests for a metric whose error is unknown.
   const isBlind = goal.thresholds.some(({ metric }) => !hasSamplingBounds(metricNamed(metric)));
   const atMost = Math.max(rounds, constants.samples.most / clientsPerSite) * (most / constants.samples.most);
@@ -45,17 +47,20 @@ export function withLengthFor(candidate: Candidate, latency: Latency, goal: Goal
   const factor = (thresholds.length > 0 ? constants.longer : constants.slower) * (most / usual);
   const duration = Math.ceil((factor * plan.duration) / millisecond) * millisecond;
   const clients = plan.clientsPerSite;
+  // A round may be long enough for several requests of each client.
+  const perRound = (clients * roundOf(latency, plan.harness.think)) / (slowestIn(latency) + plan.harness.think);
   const longer = whileInDoubt(
     { ...plan, duration, typed: { ...plan.typed, duration: `${duration / millisecond}ms` } },
     {
       usual: plan.duration,
       measure: "siteMean.mean",
-      others: ["worstSite.response.p99"],
+      // Every row shows a p99, but a loss does so only if the goal is about the tail.
+      others: candidate.region === undefined || needsTail(goal) ? ["worstSite.response.p99"] : [],
       thresholds,
       sites: sitesOf(candidate),
       replies: [
         constants.enoughSamples * usual * clients,
-        (stake === "advice" ? constants.forAdvice : 1) * most * clients,
+        (stake === "advice" ? constants.forAdvice : 1) * most * perRound,
       ],
       seeds: constants.seeds,
     },
@@ -78,9 +83,16 @@ export function isMisfit(candidate: Candidate, plan: Plan, run: RunResult, goal:
 export const withFixedLength = ({ plan, choice }: Candidate, goal: Goal): Plan =>
   withRounds(plan, choice.theory, roundsFor(plan, goal)[1]);
 
-function withRounds(plan: Plan, { bySite, write }: Latency, count: number): Plan {
+const slowestIn = ({ bySite }: Latency): number => Math.max(shortestMs, ...Object.values(bySite));
+
+/** Among fast reads, the few writes make up the mean and the tail, so they need samples of their own. */
+const roundOf = (latency: Latency, think: number): number =>
+  Math.max(slowestIn(latency) + think, (latency.write ?? 0) / 2);
+
+function withRounds(plan: Plan, latency: Latency, count: number): Plan {
+  const { bySite, write } = latency;
   const means = Object.values(bySite).map((ms) => Math.max(shortestMs, ms));
-  const slowest = Math.max(...means);
+  const slowest = slowestIn(latency);
   const fastest = Math.min(...means, plan.scenario ? fastestAfterLoss(plan) : Infinity);
   const hasOwnPause = harnessOptionsIn(plan).includes("think");
   const cycle = Math.max(slowest / largestRatio, (write ?? 0) / 100, plan.scenario ? shortestInFailoverMs : 0);
@@ -88,9 +100,7 @@ function withRounds(plan: Plan, { bySite, write }: Latency, count: number): Plan
   const needsLoad = plan.thresholds.some(({ metric }) => metricNamed(metric).unit !== "ms");
   const pause = hasOwnPause || needsLoad ? 0 : Math.min(60_000, Math.max(0, Math.round(cycle - fastest)));
   const think = pause || plan.harness.think;
-  // Among fast reads, the few writes make up the mean and the tail, so they need samples of their own.
-  const round = Math.max(slowest + think, (write ?? 0) / 2);
-  const duration = Math.ceil(1.1 * count * round);
+  const duration = Math.ceil(1.1 * count * roundOf(latency, think));
   // Even a read that takes no time needs a leader and its lease first, and the clients start within 100 ms.
   const warmup = Math.ceil(6 * Math.max(slowest, ...plan.topology!.rttMs.slice(0, plan.replicas).flat(), 25));
   const set = pause === 0 ? plan.typed.set : [...plan.typed.set, `${harnessName}.think=${pause}ms`];

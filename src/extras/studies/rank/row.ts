@@ -79,13 +79,14 @@ export const remainingSites = (sites: readonly string[], lost?: string): readonl
 export const scoreOf = (row: Row, by: Statistic): number =>
   hasNoReply(row) ? Infinity : asShown((row.simulated ?? row.theory)[by]);
 
+/** Rows that look equal keep their order, which does not depend on the seed. */
 export const fastestFirst =
   (by: Statistic) =>
   (a: Row, b: Row): number =>
     scoreOf(a, by) - scoreOf(b, by) ||
     Number(b.simulated !== null) - Number(a.simulated !== null) ||
     (b.toleratedFailures ?? 0) - (a.toleratedFailures ?? 0) ||
-    (a.simulated ?? a.theory).mean - (b.simulated ?? b.theory).mean;
+    asShown((a.simulated ?? a.theory).mean) - asShown((b.simulated ?? b.theory).mean);
 
 export const toleratesRegionLoss = ({
   placement,

@@ -98,6 +98,11 @@ test("names break the last tie, in any order of the protocols", async () => {
   expect(await firstChoices({ protocol: ["epaxos", "atlas"] }, latency)).toEqual(["atlas"]);
 });
 
+test("the seed does not order rows that look equal", async () => {
+  const { rows } = await ranked({ protocol: ["epaxos", "atlas"] }, cycling({ epaxos: [110.1], atlas: [110.3] }));
+  expect(rows.map(({ protocol }) => protocol)).toEqual(["atlas", "epaxos"]);
+});
+
 test("a row is the run nearest to the medians, and its command replays that run", async () => {
   const values = [
     [101, 300],

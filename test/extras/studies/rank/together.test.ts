@@ -36,7 +36,7 @@ function resultOf(plan, counts) {
   return withSamples({ ...result, thresholds }, plan, { recorder, measured: plan.duration });
 }
 
-async function ranked(given, countsOf) {
+async function ranked(given, countsOf, kinds = ["log"]) {
   const flags = flagsOf({ sites: "us-east-1,eu-west-1,ap-northeast-1", protocol: ["epaxos"], ...given });
   const choice = siteChoiceOf(flags);
   const plans = await plansOf(flags, [], choice, ".");
@@ -49,7 +49,7 @@ async function ranked(given, countsOf) {
     }
     return Promise.resolve(true);
   };
-  const ranking = await rank(plans, ["log"], "best", simulate, { by: "p99", choice, fitsLength: true });
+  const ranking = await rank(plans, kinds, "best", simulate, { by: "p99", choice, fitsLength: true });
   return { ...ranking, ...rankSummary(plans, ranking, Infinity), jobs };
 }
 
@@ -126,7 +126,7 @@ test("a protocol's best choice gets all seeds although its first leaves the targ
   );
   expect(rows[1]).toMatchObject({ protocol: "raft", leader: "us-east-1", target: "met" });
   const most = (protocol) => jobs.find((job) => job.protocol === protocol && job.nth === 4).plan.doubt.replies[1];
-  expect([most("epaxos"), most("raft")]).toEqual([3000, 1500]);
+  expect([most("epaxos"), most("raft")]).toEqual([3000, 1500].map((count) => expect.closeTo(count)));
 });
 
 test("of the losses that miss the target alike, the advice names the worst", async () => {
@@ -140,6 +140,11 @@ const usualFor = async (bound) =>
 
 test("a bound on a metric without a sampling error gets the most samples from the start", async () => {
   expect((await usualFor("response.max<1s")) / (await usualFor("response.p99<1s"))).toBeCloseTo(3, 2);
+});
+
+test("among fast reads, a run may go on until the few writes have their samples too", async () => {
+  const { jobs } = await ranked({ protocol: ["craq"], set: ["reads=0.9"] }, () => ({ 20: 5000 }), ["lease"]);
+  expect(jobs[0].plan.doubt.replies[1]).toBeGreaterThan(3 * 1500);
 });
 
 test("more seeds do not narrow the bounds of a throughput whose window may miss a wave of replies", async () => {
