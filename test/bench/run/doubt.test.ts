@@ -22,8 +22,8 @@ function doubts(count, slow, doubt) {
 }
 
 test("one of five seeds needs a fifth of the requests", () => {
-  expect([800, 1000].map((count) => doubts(count, 0, {}))).toEqual([true, false]);
-  expect([160, 200].map((count) => doubts(count, 0, { seeds: 5 }))).toEqual([true, false]);
+  expect([700, 750].map((count) => doubts(count, 0, {}))).toEqual([true, false]);
+  expect([140, 150].map((count) => doubts(count, 0, { seeds: 5 }))).toEqual([true, false]);
 });
 
 test("every site that counts needs the fewest replies, and the most end the doubt about a figure", () => {
