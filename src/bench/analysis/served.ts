@@ -58,9 +58,9 @@ const middleOf = ({ fromMs, toMs }: Span): number => (fromMs + toMs) / 2;
 /** Returns the windows with replies that lie wholly in the second half of a fault. */
 function windowsIn({ timeline }: SiteResult, fault: Span) {
   if (timeline === undefined) return [];
-  const { windowMs, completed, meanMs } = timeline;
+  const { windowMs, completed, meanMs, meanMsWithoutTimeouts = meanMs } = timeline;
   return completed
-    .map((replies, window) => ({ fromMs: window * windowMs, replies, ms: meanMs[window] ?? 0 }))
+    .map((replies, window) => ({ fromMs: window * windowMs, replies, ms: meanMsWithoutTimeouts[window] ?? Infinity }))
     .filter(({ fromMs, replies }) => replies > 0 && fromMs >= middleOf(fault) && fromMs + windowMs <= fault.toMs);
 }
 
@@ -72,7 +72,7 @@ function hadReplies(site: SiteResult, fault: Span, run: RunResult): boolean {
 
 /**
  * Returns the mean latency in ms in the second half of the faults, averaged over the sites that were served, or null if it is
- * unknown. It leaves out the requests that had waited since the first half, because they belong to the outage.
+ * unknown. It leaves out the requests that had waited since the first half or had timed out, because they belong to the outage.
  */
 export function recoveredLatencyOf(run: RunResult): number | null {
   const faults = faultSpansOf(run);

@@ -4,7 +4,7 @@ import { mebibyte } from "../../sdk/core/option.ts";
 import type { ResultFile } from "./result.ts";
 
 /** The lists of a timeline take one line each. A string cannot match, because its line breaks are escaped. */
-const timelineList = /"(?:completed|meanMs)": \[\n[^\]]*\]/g;
+const timelineList = /"(?:completed|meanMs|meanMsWithoutTimeouts)": \[\n[^\]]*\]/g;
 
 /** Indentation multiplies the size, and the text must fit into one string. So a large result has one line for each run. */
 export const resultText = (result: ResultFile): string => {

@@ -3,13 +3,25 @@ import { longStall, type Recorder, type SiteStall, timelineWindow } from "../../
 import type { RunResult, SiteResult } from "../result/result.ts";
 import type { Outcome } from "./outcome.ts";
 
-export const timelineAt = (site: number, { siteTimelines }: Recorder, whole: RunResult["timeline"]) => {
-  const own = siteTimelines?.get(site);
+export const timelineAt = (
+  site: number,
+  { siteTimelines, repeatTimelines }: Recorder,
+  whole: RunResult["timeline"],
+) => {
+  const [own, repeats] = [siteTimelines?.get(site), repeatTimelines.get(site)];
   const completed = whole.completed.map((_, window) => own?.completed[window] ?? 0);
-  const meanMs = completed.map((replies, window) =>
-    replies === 0 ? null : Number((own!.latencySums[window]! / replies / 1000).toPrecision(3)),
-  );
-  return { windowMs: whole.windowMs, completed, meanMs };
+  const meansWithout = (part?: typeof repeats) =>
+    completed.map((all, window) => {
+      const replies = all - (part?.completed[window] ?? 0);
+      if (replies === 0) return null;
+      return Number(((own!.latencySums[window]! - (part?.latencySums[window] ?? 0)) / replies / 1000).toPrecision(3));
+    });
+  return {
+    windowMs: whole.windowMs,
+    completed,
+    meanMs: meansWithout(),
+    ...(repeats && { meanMsWithoutTimeouts: meansWithout(repeats) }),
+  };
 };
 
 export const stallsAt = (

@@ -35,7 +35,7 @@ test("each site's timeline has the replies and the latencies of the history", as
     if (type === "invoke") invoked.set(process, time);
     if (type === "ok") latencies[process % 5][window]?.push((time - invoked.get(process)) / 1e6);
   }
-  expect(run.sites.map(({ timeline }) => timeline)).toEqual(
+  expect(run.sites.map(({ timeline }) => timeline)).toMatchObject(
     latencies.map((own) => ({ windowMs: 100, completed: own.map(({ length }) => length), meanMs: own.map(meanOf) })),
   );
   expect(run.sites[2].timeline.meanMs).toContain(null);
@@ -78,4 +78,11 @@ test("the latency after recovery has neither the time before the fault nor the o
   expect(recoveredLatencyOf(run)).toBeCloseTo((20 + 4 * 40) / 5, 0);
   // Clients that stay are served in one round trip at the leader, and in two at its neighbours.
   expect(recoveredLatencyOf(await simulated("raft", own))).toBeCloseTo((20 + 2 * 40) / 3, 0);
+});
+
+test("the latency after recovery leaves out the requests that an open loop had sent to an isolated replica", async () => {
+  const run = await simulated("raft", { scenario: "leader-isolated", rate: "100", leader: "A" });
+  // The new leader's site needs one round trip, three followers two, and the isolated leader's site two or three.
+  expect(recoveredLatencyOf(run)).toBeGreaterThan(35);
+  expect(recoveredLatencyOf(run)).toBeLessThan(45);
 });
