@@ -3,7 +3,7 @@ import { join, relative } from "node:path";
 import type { Plan } from "../bench/plan/planned.ts";
 import type { RunResult } from "../bench/result/result.ts";
 import type { Outcome } from "../bench/run/outcome.ts";
-import { type Measured, predict } from "../bench/run/predict.ts";
+import { type MeasuredRun, predict } from "../bench/run/predict.ts";
 import type { ResultFolder } from "../bench/run/result-folder.ts";
 import { MeasuredSites, topologyFile } from "../bench/run/measured-sites.ts";
 import { bar, type ProgressLine } from "./progress.ts";
@@ -12,7 +12,7 @@ import { bar, type ProgressLine } from "./progress.ts";
 export class Predictions {
   readonly #plan: Plan;
   readonly #folder: ResultFolder;
-  readonly #runs = new Map<number, Measured>();
+  readonly #runs = new Map<number, MeasuredRun>();
 
   constructor(plan: Plan, folder: ResultFolder) {
     this.#plan = plan;
@@ -40,5 +40,5 @@ export class Predictions {
 
 const moved = "its members, leader, quorum or clients were elsewhere than in the first run";
 
-const placesIn = ({ measuredSites: { members, clients, isWide }, leader, chosenOptions }: Measured): string =>
+const placesIn = ({ measuredSites: { members, clients, isWide }, leader, chosenOptions }: MeasuredRun): string =>
   isWide ? JSON.stringify([members, clients, leader, chosenOptions]) : "";

@@ -2,7 +2,7 @@
 import { clientTrip, distancesFrom } from "../../src/cluster/network/closed-forms.ts";
 import { clientSites } from "../../src/cluster/network/topology.ts";
 import { layoutOf, spreadOf, type Plan } from "../../src/bench/plan/planned.ts";
-import type { SubjectUse } from "../../src/bench/plan/subject.ts";
+import type { SystemUnderTest } from "../../src/bench/plan/subject.ts";
 import { loadProtocol } from "../../src/hosts/plugins/modules.ts";
 
 export interface Prediction {
@@ -15,7 +15,7 @@ export interface Prediction {
 const meanOf = (values: readonly number[]): number => values.reduce((sum, value) => sum + value) / values.length;
 
 /** A transaction across groups has two of them, and all pairs are equally likely. */
-export const predictionOf = async (plan: Plan, use: SubjectUse): Promise<Prediction> => {
+export const predictionOf = async (plan: Plan, use: SystemUnderTest): Promise<Prediction> => {
   const { url, options } = use;
   const protocol = await loadProtocol(url);
   const { groups, ranges } = layoutOf(plan);

@@ -67,7 +67,7 @@ export function compareCapacities(series: readonly NamedRuns[], boundMs: number)
     return runs.length === 0 ? [] : { name, runs, opsPerSec, reachedBound: starts.every((one) => one.reachedBound) };
   });
   const bestFirst = measured.toSorted((a, b) => b.opsPerSec - a.opsPerSec);
-  const best = bestFirst.find(({ runs }) => runs.some(hasLeader)) ?? bestFirst[0]!;
+  const best = bestFirst.find(({ runs }) => runs.some(ordersThroughLeader)) ?? bestFirst[0]!;
   const pairedWithBest = (run: RunResult): RunResult => {
     if (run.pairing === undefined) return run;
     const reference = best.runs.find((one) => startOf(one) === startOf(run));
@@ -85,7 +85,7 @@ export function compareCapacities(series: readonly NamedRuns[], boundMs: number)
 const level: Lead = { kind: "level", ratio: 1, interval: { ratio: 1, low: 1, high: 1 } };
 
 /** A baseline may have a leader too, but it orders nothing. */
-export const hasLeader = ({ leaders, partitions, checks }: RunResult): boolean =>
+export const ordersThroughLeader = ({ leaders, partitions, checks }: RunResult): boolean =>
   checks.ledger === true && (leaders ?? partitions?.[0]?.leaders ?? []).length > 0;
 
 /** Returns the section `capacity` of a result. */

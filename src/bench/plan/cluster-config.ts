@@ -35,7 +35,7 @@ export const nodesInFile = <A>(
 /** See `readCluster`. Paths are relative to `file`, and errors name it. */
 export const configOf = async (given: Given, file: string, discovers = false): Promise<ClusterConfig> => {
   const { name, protocol: spec, options, spares, loads, seed, batch, durability, data, tls, insecure } = given;
-  const { replicas, size, partitioning } = nodesOf(given, file);
+  const { replicas, size, partitioning } = addressesOf(given, file);
   const listed = [...replicas, ...loads].filter(({ port }) => port !== 0);
   if (!discovers && listed.length < replicas.length + loads.length)
     throw new UsageError(`${file}: replicas: their addresses are missing; list them, or use --discovery`);
@@ -111,7 +111,7 @@ const naming =
   };
 
 /** Returns the addresses of all nodes with replicas, and the `size` of one partition. May throw a `UsageError`. */
-export const nodesOf = ({ replicas, partitions, manager }: Given, file: string) => {
+export const addressesOf = ({ replicas, partitions, manager }: Given, file: string) => {
   const refuse = (message: string): never => naming(file)(new UsageError(message));
   if (partitions !== undefined && manager === undefined)
     refuse("partitions without a manager; allowed with manager: { replicas: [host:port, …] }");

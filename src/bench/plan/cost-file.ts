@@ -3,7 +3,7 @@ import { noCosts, rareKinds, type Costs } from "../../hosts/sim/costs.ts";
 import type { MachineSettings } from "../../hosts/sim/shared-machine.ts";
 import type { Durability } from "../../hosts/runtime/node/settings.ts";
 import type { CostsUsed } from "../result/result.ts";
-import type { SubjectUse } from "./subject.ts";
+import type { SystemUnderTest } from "./subject.ts";
 
 export interface CostFile {
   readonly name: string;
@@ -32,7 +32,7 @@ type CostKind = Exclude<keyof Costs, "inputs">;
 export const usualCostKinds = [...Object.keys(noCosts).filter((kind) => kind !== "inputs"), ...rareKinds] as CostKind[];
 export const costKinds: readonly CostKind[] = [...usualCostKinds, "query", "update"];
 
-type Named = Pick<SubjectUse, "name" | "aliasOf">;
+type Named = Pick<SystemUnderTest, "name" | "aliasOf">;
 
 /** Looks a protocol up by its alias, and then by its own name. */
 export const ownCostsOf = (

@@ -21,7 +21,7 @@ import { compileLimit } from "../../hosts/runtime/coordinator/limits.ts";
 import { shapeOf } from "../../hosts/runtime/processes/config.ts";
 import { perProtocol, withPerProtocol } from "./per-protocol.ts";
 import { settingsFor } from "../../hosts/plugins/alias.ts";
-import { endpointsOf, isOwnOption, isProtocol, type SubjectUse } from "./subject.ts";
+import { endpointsOf, isOwnOption, isProtocol, type SystemUnderTest } from "./subject.ts";
 import { connectionConflict } from "./connections.ts";
 import { timerConflict } from "./short-timers.ts";
 import { generatorConflict } from "./generators.ts";
@@ -37,7 +37,7 @@ import { withPreload } from "./memory.ts";
 import { ownReplicaConflict } from "./own-replica.ts";
 import { unusedSettingsOf } from "./option-needs.ts";
 import { pairingConflict } from "./paired.ts";
-import { nodesOf, replicaCpuOf, shareConflict, slowingConflict, timeoutScaleFor } from "./replica-cpu.ts";
+import { nodeCountOf, replicaCpuOf, shareConflict, slowingConflict, timeoutScaleFor } from "./replica-cpu.ts";
 import { costsNameOf } from "./simulated-machine.ts";
 import { readConflict, readersOf, readKindOf } from "./read-by.ts";
 import { concerning, lan, liveWarmup, topologyHints, UnknownOption, type RunFlags } from "./flags.ts";
@@ -206,7 +206,7 @@ const resolveOptions = async (flags: RunFlags, inputs: After<typeof loadInputs>)
   const { cluster, systems, transport, topology, replicas, spares, settings, loaded, ofHarness, scenario, cpu, found } =
     inputs;
   const set = parseOptions(harnessName, harnessOptions, ofHarness);
-  const nodes = cpu === undefined ? 0 : await nodesOf(flags, replicas, spares);
+  const nodes = cpu === undefined ? 0 : await nodeCountOf(flags, replicas, spares);
   const replicaCpu = cpu === undefined ? undefined : replicaCpuOf(cpu, nodes, set.generators || 1);
   const excess = cpu === undefined ? undefined : shareConflict(cpu, replicaCpu!, nodes);
   found.conflicts.push(excess);
@@ -493,7 +493,7 @@ const warmupOf = (text: string): Pick<Plan, "warmup" | "untilSteady"> => {
 };
 
 /** Returns the folder in which the nodes write their profiles. May throw a `UsageError`. */
-const profilesOf = ({ cpuProf }: RunFlags, protocols: readonly SubjectUse[], cwd: string): string | null => {
+const profilesOf = ({ cpuProf }: RunFlags, protocols: readonly SystemUnderTest[], cwd: string): string | null => {
   if (cpuProf === undefined) return null;
   if (!protocols.some(isProtocol))
     throw new UsageError(

@@ -5,7 +5,7 @@ import { isReadOnly } from "../../sdk/core/operation.ts";
 import { firstOperationsOf } from "../../hosts/plugins/demand.ts";
 import { loadProtocol, loadWorkload, ofMachine } from "../../hosts/plugins/modules.ts";
 import { withFiles } from "../../hosts/plugins/option-files.ts";
-import { isProtocol, type PluginUse, type SubjectUse } from "./subject.ts";
+import { isProtocol, type PluginUse, type SystemUnderTest } from "./subject.ts";
 
 const ofRegisters: readonly string[] = ["get", "put", "delete"];
 
@@ -14,14 +14,14 @@ const ofRegisters: readonly string[] = ["get", "put", "delete"];
  * `UsageError` if a protocol does not support the operations.
  */
 export const fitted = (
-  uses: readonly SubjectUse[],
+  uses: readonly SystemUnderTest[],
   load: PluginUse,
-  readers: readonly SubjectUse[] | null,
-): Promise<SubjectUse[]> =>
+  readers: readonly SystemUnderTest[] | null,
+): Promise<SystemUnderTest[]> =>
   Promise.all(
     uses.map(async (subject) => {
       const typed = readers?.includes(subject) === true;
-      const use: SubjectUse = typed || readers === null ? subject : { ...subject, readBy: "log" };
+      const use: SystemUnderTest = typed || readers === null ? subject : { ...subject, readBy: "log" };
       if (!isProtocol(use)) return use;
       const { registers, defaultRead } = capabilitiesOf(await loadProtocol(use.url));
       if (!registers && (typed || defaultRead === "log")) return use;

@@ -6,7 +6,7 @@ import type { Fault, Scenario } from "../../cluster/faults/scenario.ts";
 import type { Conflict } from "./conflicts.ts";
 import type { HarnessOptions } from "./harness-options.ts";
 import type { Plan } from "./planned.ts";
-import { isProtocol, type SubjectUse } from "./subject.ts";
+import { isProtocol, type SystemUnderTest } from "./subject.ts";
 
 export type HostKind = "sim" | "threads" | "processes" | "cluster" | "external" | "exec";
 
@@ -56,12 +56,12 @@ type Where = Pick<Plan, "transport" | "cluster">;
 
 const byTransport = { sim: "sim", inproc: "threads", tcp: "processes" } as const;
 
-export const hostKindOf = ({ transport, cluster }: Where, { external }: SubjectUse): HostKind => {
+export const hostKindOf = ({ transport, cluster }: Where, { external }: SystemUnderTest): HostKind => {
   if (external !== null) return external.command === undefined ? "external" : "exec";
   return cluster === null ? byTransport[transport] : "cluster";
 };
 
-export const limitsOf = (where: Where, subject: SubjectUse): HostLimits => hostLimits[hostKindOf(where, subject)];
+export const limitsOf = (where: Where, subject: SystemUnderTest): HostLimits => hostLimits[hostKindOf(where, subject)];
 
 export interface Refusal {
   /** This is the subject's name. */

@@ -3,7 +3,7 @@ import { z } from "zod";
 import { excerpt } from "../../sdk/core/spelling.ts";
 import { listPlugins } from "../../hosts/plugins/modules.ts";
 import { notice } from "../../sdk/text/notices.ts";
-import type { SubjectUse } from "./subject.ts";
+import type { SystemUnderTest } from "./subject.ts";
 import { costKinds, ownCostsOf, type CostFile } from "./cost-file.ts";
 import { builtIn, fileOf } from "./catalog.ts";
 import { freeWork } from "./flags.ts";
@@ -43,7 +43,10 @@ const tested = z.object({ ratiosOffBy: z.object({ most: z.number().positive() })
 export const costNames = (): string[] => [...builtIn("costs").keys()];
 
 /** Loads a built-in profile by name, or a file, for a run of these protocols. May throw a `UsageError`. */
-export const loadCosts = (spec: string, protocols: readonly Pick<SubjectUse, "name" | "aliasOf">[] = []): CostFile => {
+export const loadCosts = (
+  spec: string,
+  protocols: readonly Pick<SystemUnderTest, "name" | "aliasOf">[] = [],
+): CostFile => {
   const { calibration, checker, ...file } = readShaped(fileOf("--costs", spec, builtIn("costs"), [freeWork]), shape);
   // An unknown entry may be for a plug-in or an alias of another run, so it is no error.
   const known = [...listPlugins("protocol"), ...protocols.flatMap(({ name, aliasOf = name }) => [name, aliasOf])];

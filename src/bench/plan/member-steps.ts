@@ -5,12 +5,12 @@ import { millisecond } from "../../sdk/core/ids.ts";
 import { fewestMembers } from "../../cluster/faults/fewest-members.ts";
 import { changesMembers, type Scenario } from "../../cluster/faults/scenario.ts";
 import { loadProtocol } from "../../hosts/plugins/modules.ts";
-import { isProtocol, type SubjectUse } from "./subject.ts";
+import { isProtocol, type SystemUnderTest } from "./subject.ts";
 import { UnfitProtocol, type Conflict } from "./conflicts.ts";
 
 /** Returns a conflict if the run has spares or membership changes, and the protocol does not support them. */
 export const fixedMembersConflict = async (
-  subject: SubjectUse,
+  subject: SystemUnderTest,
   scenario: Scenario | null,
   spares: number,
 ): Promise<Conflict> => {
@@ -34,7 +34,7 @@ export const refuseNoMembers = ({ name, steps }: Scenario, replicas: number): vo
 };
 
 /** Throws a `UsageError` if a range is to move, and a protocol cannot order that move with the requests. */
-export const refuseUnorderedMoves = (protocols: readonly SubjectUse[], { name, steps }: Scenario): void => {
+export const refuseUnorderedMoves = (protocols: readonly SystemUnderTest[], { name, steps }: Scenario): void => {
   const unordered = protocols.find(({ orders }) => !orders);
   if (unordered === undefined || !steps.some(({ fault }) => fault.type === "move")) return;
   throw new UsageError(

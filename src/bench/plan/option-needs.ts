@@ -11,12 +11,12 @@ import { limitsOf } from "./hosts.ts";
 import { askOf, perProtocol } from "./per-protocol.ts";
 import { clientsOf, type Plan } from "./planned.ts";
 import { reachesHarness } from "./precedence.ts";
-import { isProtocol, type SubjectUse } from "./subject.ts";
+import { isProtocol, type SystemUnderTest } from "./subject.ts";
 
 type Name = keyof HarnessOptions;
 
 interface Need {
-  readonly isMet: (plan: Plan, subject: SubjectUse) => boolean;
+  readonly isMet: (plan: Plan, subject: SystemUnderTest) => boolean;
   /** The rest of the refusal: why the option has no effect, and what is allowed. */
   readonly reason: string;
   /** The flags and options that could meet the need. */
@@ -64,7 +64,7 @@ const snapshotReads = need(
 );
 
 /** With any of these, some requests of a protocol that multicasts may still go to a single replica. */
-const multicastsAll = ({ readBy, partitioning, transactions, scenario }: Plan, subject: SubjectUse): boolean =>
+const multicastsAll = ({ readBy, partitioning, transactions, scenario }: Plan, subject: SystemUnderTest): boolean =>
   subject.multicast === true && (subject.readBy ?? readBy) === "log" && !(partitioning ?? transactions ?? scenario);
 
 /** The first need that is not met explains the refusal. An option without any has an effect on every protocol of paxbench. */
@@ -160,20 +160,20 @@ const needs: Readonly<Record<Name, readonly Need[]>> = {
 };
 
 /** Returns the subjects for which `--set key=…` sets an option of the harness. There are none if the option is a plug-in's. */
-export const subjectsOf = ({ protocols, workload }: Plan, key: string): readonly SubjectUse[] =>
+export const systemsSetBy = ({ protocols, workload }: Plan, key: string): readonly SystemUnderTest[] =>
   reachesHarness(key, protocols, workload)
     ? protocols
     : protocols.filter((use) => perProtocol.some((name) => key === `${use.name}.${name}` && use[name] !== undefined));
 
-function unmetNeed(plan: Plan, subject: SubjectUse, name: Name): Omit<Need, "isMet"> | undefined {
+function unmetNeed(plan: Plan, subject: SystemUnderTest, name: Name): Omit<Need, "isMet"> | undefined {
   if (limitsOf(plan, subject).harness?.includes(name) === false)
     return { reason: `${subject.name} is another program; allowed with protocols of paxbench`, keys: ["protocol"] };
   return needs[name].find(({ isMet }) => !isMet(plan, subject));
 }
 
 /** Returns whether `--set key=…` sets an option of the harness that has no effect on the runs of this subject. */
-export const isIdleFor = (plan: Plan, subject: SubjectUse, key: string): boolean =>
-  subjectsOf(plan, key).some(({ name }) => name === subject.name) &&
+export const isUnusedBy = (plan: Plan, subject: SystemUnderTest, key: string): boolean =>
+  systemsSetBy(plan, key).some(({ name }) => name === subject.name) &&
   unmetNeed(plan, subject, withoutOwner(key) as Name) !== undefined;
 
 /** Returns whether a setting of the harness only leaves off what is off by default, as `jitter=0` does. Every run obeys that. */
@@ -188,7 +188,7 @@ export function asksNothing(setting: string): boolean {
 export function needOf(plan: Plan, setting: string): Omit<Need, "isMet"> | undefined {
   const key = settingName(setting);
   // Flags may help a protocol, but not another program.
-  const subjects = subjectsOf(plan, key).toSorted((a, b) => Number(isProtocol(b)) - Number(isProtocol(a)));
+  const subjects = systemsSetBy(plan, key).toSorted((a, b) => Number(isProtocol(b)) - Number(isProtocol(a)));
   const unmet = subjects.map((subject) => unmetNeed(plan, subject, withoutOwner(key) as Name));
   return unmet[0] === undefined || unmet.includes(undefined) || asksNothing(setting) ? undefined : unmet[0];
 }

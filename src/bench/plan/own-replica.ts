@@ -3,7 +3,7 @@ import { changesMembers } from "../../cluster/faults/scenario.ts";
 import { UsageError } from "../../sdk/core/errors.ts";
 import { askOf } from "./per-protocol.ts";
 import type { Plan } from "./planned.ts";
-import { isProtocol, type SubjectUse } from "./subject.ts";
+import { isProtocol, type SystemUnderTest } from "./subject.ts";
 import { UnfitProtocol, type Conflict } from "./conflicts.ts";
 
 const flag = "--set ask=own";
@@ -11,7 +11,7 @@ const flag = "--set ask=own";
 const conflictWith = (key: string, reason: string): Conflict => new UsageError(`${flag}: ${reason}`).about("ask", key);
 
 /** Returns a conflict if clients that must keep to their own replica would need another. */
-export function ownReplicaConflict({ harness, partitioning, scenario }: Plan, subject: SubjectUse): Conflict {
+export function ownReplicaConflict({ harness, partitioning, scenario }: Plan, subject: SystemUnderTest): Conflict {
   const { name, multicast } = subject;
   if (askOf(harness, subject) !== "own") return undefined;
   if (!isProtocol(subject))

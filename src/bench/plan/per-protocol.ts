@@ -1,7 +1,7 @@
 /** Resolves `--set NAME.ask=…` and `--set NAME.split=…`, the options of the harness that a protocol can have for itself. */
 import { parseOptions } from "../../sdk/core/option.ts";
 import { harnessOptions, type HarnessOptions } from "./harness-options.ts";
-import { isProtocol, type SubjectUse } from "./subject.ts";
+import { isProtocol, type SystemUnderTest } from "./subject.ts";
 
 export const perProtocol = ["ask", "split"] as const;
 
@@ -9,7 +9,7 @@ export const perProtocolKeys = ({ name }: { readonly name: string }): string[] =
   perProtocol.map((option) => `${name}.${option}`);
 
 /** A plug-in's own option of such a name takes precedence. May throw a `UsageError`. */
-export const withPerProtocol = (use: SubjectUse, settings: ReadonlyMap<string, string>): SubjectUse => {
+export const withPerProtocol = (use: SystemUnderTest, settings: ReadonlyMap<string, string>): SystemUnderTest => {
   const given = perProtocol.flatMap((option) => {
     const text = settings.get(`${use.name}.${option}`);
     return text === undefined || !isProtocol(use) || Object.hasOwn(use.options, option)
@@ -20,7 +20,7 @@ export const withPerProtocol = (use: SubjectUse, settings: ReadonlyMap<string, s
   return { ...use, ...Object.fromEntries(given.map(([option]) => [option, values[option]])) };
 };
 
-export const askOf = (harness: HarnessOptions, use: SubjectUse): HarnessOptions["ask"] => use.ask ?? harness.ask;
+export const askOf = (harness: HarnessOptions, use: SystemUnderTest): HarnessOptions["ask"] => use.ask ?? harness.ask;
 
-export const splitOf = (harness: HarnessOptions, use: SubjectUse): HarnessOptions["split"] =>
+export const splitOf = (harness: HarnessOptions, use: SystemUnderTest): HarnessOptions["split"] =>
   use.split ?? harness.split;

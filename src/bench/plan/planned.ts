@@ -15,7 +15,7 @@ import type { Enough } from "../../hosts/sim/request-limit.ts";
 import type { SimulationSettings } from "../../hosts/sim/world.ts";
 import { askOf, splitOf } from "./per-protocol.ts";
 import type { CostFile } from "./cost-file.ts";
-import type { PluginUse, SubjectUse } from "./subject.ts";
+import type { PluginUse, SystemUnderTest } from "./subject.ts";
 import type { HarnessOptions } from "./harness-options.ts";
 import type { RunFlags } from "./flags.ts";
 import type { Threshold } from "../analysis/threshold.ts";
@@ -29,7 +29,7 @@ export type Transport = (typeof transports)[number];
 /** An experiment, as plain data: each protocol runs `repeats` times under the same load. */
 export interface Plan {
   readonly typed: RunFlags;
-  readonly protocols: readonly SubjectUse[];
+  readonly protocols: readonly SystemUnderTest[];
   readonly workload: PluginUse;
   /** This is absent if the store starts empty. */
   readonly preload?: Preload;
@@ -120,7 +120,7 @@ export interface RunningCluster {
 
 /** One run of a plan. */
 export interface PlannedRun {
-  readonly protocol: SubjectUse;
+  readonly protocol: SystemUnderTest;
   readonly repeat: number;
   /** See `SweepPlan.generators`. */
   readonly generators?: number;
@@ -154,7 +154,7 @@ export const faultDelayOf = ({ scenario, warmup, harness }: Plan, repeat: number
  */
 const failoverDelayOf = (
   { scenario, warmup, untilSteady, harness }: Plan,
-  { failureDetection }: SubjectUse,
+  { failureDetection }: SystemUnderTest,
 ): Micros => {
   if (warmup === 0 || !scenario?.steps.some(({ inWarmup, fault }) => inWarmup && fault.type === "crash")) return 0;
   const silence = failureDetection === "none" ? 0 : (failureDetection?.silenceMs[1] ?? 2000 * harness.timeoutScale);
@@ -196,7 +196,10 @@ export const clientKeyOf = ({ totalClients }: Pick<Plan, "totalClients">): "clie
   totalClients === undefined ? "clients" : "total-clients";
 
 /** The plan must have a topology. */
-export const spreadOf = ({ topology, replicas, initialLeader: leader, harness }: Plan, use: SubjectUse): Spread => ({
+export const spreadOf = (
+  { topology, replicas, initialLeader: leader, harness }: Plan,
+  use: SystemUnderTest,
+): Spread => ({
   topology: topology!,
   replicas,
   leader,

@@ -3,11 +3,11 @@ import { capabilitiesOf } from "../../sdk/core/capabilities.ts";
 import { UsageError } from "../../sdk/core/errors.ts";
 import { readKinds, type ReadKind } from "../../sdk/core/read-kind.ts";
 import { loadProtocol, refusalOfOptions } from "../../hosts/plugins/modules.ts";
-import { isProtocol, type SubjectUse } from "./subject.ts";
+import { isProtocol, type SystemUnderTest } from "./subject.ts";
 import { readsOfSystem } from "./systems.ts";
 import { UnfitProtocol, type Conflict } from "./conflicts.ts";
 
-const readsOf = async (subject: SubjectUse): Promise<Partial<Record<ReadKind, unknown>>> => {
+const readsOf = async (subject: SystemUnderTest): Promise<Partial<Record<ReadKind, unknown>>> => {
   if (!isProtocol(subject)) return readsOfSystem(subject);
   const protocol = await loadProtocol(subject.url);
   return { ...protocol.reads, snapshot: capabilitiesOf(protocol).transactions };
@@ -19,8 +19,8 @@ const linearizable = ["index", "lease", "quorum"] as const;
 /** Returns the protocols to which `--read-by` applies. If none has such reads, it returns all, and each has a conflict. */
 export const readersOf = async (
   typed: string | undefined,
-  protocols: readonly SubjectUse[],
-): Promise<readonly SubjectUse[]> => {
+  protocols: readonly SystemUnderTest[],
+): Promise<readonly SystemUnderTest[]> => {
   const kind = linearizable.find((each) => each === typed?.toLowerCase());
   if (kind === undefined) return protocols;
   const reads = await Promise.all(protocols.map(readsOf));
@@ -36,7 +36,7 @@ export const readKindOf = (typed = "log"): ReadKind => {
 };
 
 /** Returns a conflict unless the protocol supports this kind of read. */
-export const readConflict = async (kind: ReadKind, subject: SubjectUse, replicas: number): Promise<Conflict> => {
+export const readConflict = async (kind: ReadKind, subject: SystemUnderTest, replicas: number): Promise<Conflict> => {
   if (kind === "log") return undefined;
   const { name, url, options } = subject;
   const reads = await readsOf(subject);

@@ -5,10 +5,10 @@ import { isFailure } from "../../cluster/faults/scenario.ts";
 import { roundTrip, type Topology } from "../../cluster/network/topology.ts";
 import { loadProtocol } from "../../hosts/plugins/modules.ts";
 import { layoutOf, type Plan } from "./planned.ts";
-import { isProtocol, type SubjectUse } from "./subject.ts";
+import { isProtocol, type SystemUnderTest } from "./subject.ts";
 import { UnfitProtocol, type Conflict } from "./conflicts.ts";
 
-export const timerConflict = async (plan: Plan, use: SubjectUse): Promise<Conflict> => {
+export const timerConflict = async (plan: Plan, use: SystemUnderTest): Promise<Conflict> => {
   const { topology } = plan;
   if (topology === null || !isProtocol(use)) return undefined;
   const tripMsWith = (timerMs: number): number => longestTripOf(plan, topology, timerMs * millisecond) / millisecond;

@@ -14,7 +14,7 @@ import type { RunResult } from "../result/result.ts";
 import type { RunFlags } from "./flags.ts";
 import { hostLimits } from "./hosts.ts";
 import type { Named } from "./protocols.ts";
-import type { PluginUse, SubjectUse } from "./subject.ts";
+import type { PluginUse, SystemUnderTest } from "./subject.ts";
 
 /**
  * Separates the external systems from the protocols. Throws a `UsageError` if one is missing or a flag does not apply.
@@ -23,10 +23,10 @@ export const systemsOf = async (
   flags: RunFlags,
   named: readonly Named[],
   cwd: string,
-): Promise<{ readonly systems: SubjectUse[]; readonly ours: Named[] }> => {
+): Promise<{ readonly systems: SystemUnderTest[]; readonly ours: Named[] }> => {
   const specs = new Map<string, string>();
   const ours: Named[] = [];
-  const programs: SubjectUse[] = [];
+  const programs: SystemUnderTest[] = [];
   for (const each of named) {
     const { alias, spec } = each;
     if (alias !== null && listPlugins("external system").includes(alias))
@@ -44,7 +44,7 @@ export const systemsOf = async (
     const which = specs.size === 0 ? "no external system is" : `${specs.size} external systems are`;
     refuse("endpoints", `--endpoints ${flags.endpoints}: ${which} named`, "allowed with one, such as -p etcd");
   }
-  const systems: SubjectUse[] = [];
+  const systems: SystemUnderTest[] = [];
   const adapted = [];
   for (const [url, spec] of specs) adapted.push(await subjectOf(flags, url, spec));
   for (const subject of [...programs, ...adapted]) {
@@ -65,7 +65,7 @@ const externalTitle = (name: string, version: string, durability: string): strin
 
 /** Returns how a result labels its subject. `durability` is what the run has found. */
 export const labelsOf = (
-  { name, title, source, external }: SubjectUse,
+  { name, title, source, external }: SystemUnderTest,
   durability: string,
 ): Pick<RunResult, "title" | "source" | "external" | "exec"> => {
   if (external === null) return { title, source, external: false };
@@ -74,11 +74,11 @@ export const labelsOf = (
 };
 
 /** Returns the kinds of read that `--read-by` may choose, in the form of `Protocol.reads`. */
-export const readsOfSystem = async ({ url, external }: SubjectUse): Promise<Partial<Record<ReadKind, unknown>>> =>
+export const readsOfSystem = async ({ url, external }: SystemUnderTest): Promise<Partial<Record<ReadKind, unknown>>> =>
   external!.command === undefined ? { index: true, local: (await loadExternal(url)).localReads } : {};
 
 /** Throws a `UsageError` for a workload that one of the systems would refuse in the middle of the run. */
-export const refuseUnfit = async (systems: readonly SubjectUse[], { url, options }: PluginUse): Promise<void> => {
+export const refuseUnfit = async (systems: readonly SystemUnderTest[], { url, options }: PluginUse): Promise<void> => {
   if (systems.length === 0) return;
   const workload = await loadWorkload(url);
   const settings = withFiles(workload, options);
@@ -93,7 +93,7 @@ export const refuseUnfit = async (systems: readonly SubjectUse[], { url, options
   }
 };
 
-const programOf = async ({ transport }: RunFlags, { alias, spec }: Named, cwd: string): Promise<SubjectUse> => {
+const programOf = async ({ transport }: RunFlags, { alias, spec }: Named, cwd: string): Promise<SystemUnderTest> => {
   const { name: own, words } = (await import("../../hosts/exec/command.ts")).nodeCommandOf(spec, cwd);
   const name = alias ?? own;
   if (transport?.toLowerCase() === "sim")
@@ -122,7 +122,7 @@ const programOf = async ({ transport }: RunFlags, { alias, spec }: Named, cwd: s
   };
 };
 
-const subjectOf = async (flags: RunFlags, url: string, spec: string): Promise<SubjectUse> => {
+const subjectOf = async (flags: RunFlags, url: string, spec: string): Promise<SystemUnderTest> => {
   const { endpoints, transport, scenario, replicas } = flags;
   const system = await loadExternal(url);
   const { name } = system;

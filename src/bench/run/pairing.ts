@@ -7,7 +7,7 @@ import type { Job } from "./job.ts";
 import { clusterKeyOf } from "./warm-clusters.ts";
 
 /** Runs of one point and repeat, which are compared with the first protocol. */
-export interface Comparison {
+export interface PairedJobs {
   readonly baseline: Job;
   /** If this is true, another group or an earlier attempt has the baseline's result, and it runs only as a reference. */
   readonly isReference: boolean;
@@ -19,7 +19,7 @@ const mebibyte = 2 ** 20;
 /** The limit does not depend on what is free, so that a command forms the same groups each time. */
 export const memoryLimit = (): number => Math.min(4096 * mebibyte, usableMemory() / 2);
 
-export const jobsIn = ({ baseline, others }: Comparison): Job[] => [baseline, ...others];
+export const jobsIn = ({ baseline, others }: PairedJobs): Job[] => [baseline, ...others];
 
 /** Transport and tuning set V8's options and the scheduling policy for this whole process, so a group must agree on them. */
 const groupKeyOf = ({ plan, run }: Job): string => [run.repeat, plan.transport, plan.harness.tuning].join();
@@ -29,13 +29,13 @@ const groupKeyOf = ({ plan, run }: Job): string => [run.repeat, plan.transport, 
  * the machine's drift widens the spread of a curve instead of bending it. Points that can use the same processes go
  * into consecutive groups.
  */
-export const pairedGroups = (jobs: readonly Job[], limit = memoryLimit()): Comparison[][] =>
+export const pairedGroups = (jobs: readonly Job[], limit = memoryLimit()): PairedJobs[][] =>
   [...Map.groupBy(jobs, groupKeyOf).values()].flatMap((ofRepeat) => {
     const { seed } = ofRepeat[0]!.run;
     const points = shuffled([...Map.groupBy(ofRepeat, ({ plan }) => plan).values()], createRandom(seed, "groups"));
     // All points divide their protocols alike, or they could not use the same processes.
     const comparisons = points.flatMap((point) => comparisonsOf(shuffled(point, createRandom(seed, "parts")), limit));
-    const groups: Comparison[][][] = [];
+    const groups: PairedJobs[][][] = [];
     let free = 0;
     for (const curve of curvesOf(comparisons)) {
       const comparison = curve[0]!;
@@ -60,8 +60,8 @@ export const pairedGroups = (jobs: readonly Job[], limit = memoryLimit()): Compa
  * that the memory has grown by then. Its load is a middle one, because V8 compiles only what it has called often, and under the
  * highest load the batches are too few for that.
  */
-const curvesOf = (comparisons: readonly Comparison[]): Comparison[][] => {
-  const keyOf = (one: Comparison) => (clusterKeyOf(one.baseline) === null ? one : jobsIn(one).map(clusterKeyOf).join());
+const curvesOf = (comparisons: readonly PairedJobs[]): PairedJobs[][] => {
+  const keyOf = (one: PairedJobs) => (clusterKeyOf(one.baseline) === null ? one : jobsIn(one).map(clusterKeyOf).join());
   return [...Map.groupBy(comparisons, keyOf).values()].map((curve) => {
     const largest = Math.max(...curve.map(sizeOf));
     const rising = curve.filter((one) => sizeOf(one) === largest).sort((a, b) => loadOf(a) - loadOf(b));
@@ -70,13 +70,13 @@ const curvesOf = (comparisons: readonly Comparison[]): Comparison[][] => {
   });
 };
 
-const loadOf = ({ baseline: { plan } }: Comparison): number =>
+const loadOf = ({ baseline: { plan } }: PairedJobs): number =>
   plan.openLoop?.rate ?? plan.totalClients ?? plan.clientsPerSite;
 
-const sizeOf = ({ baseline }: Comparison): number => valueBytesOf(baseline.plan);
+const sizeOf = ({ baseline }: PairedJobs): number => valueBytesOf(baseline.plan);
 
 /** If a point has more protocols than fit, the first one runs beside each part of them. */
-const comparisonsOf = (point: readonly Job[], limit: number): Comparison[] => {
+const comparisonsOf = (point: readonly Job[], limit: number): PairedJobs[] => {
   const { plan, run } = point[0]!;
   const protocol = plan.protocols[0]!;
   const own = point.find((job) => job.run.protocol === protocol);

@@ -3,14 +3,14 @@ import { capabilitiesOf } from "../../sdk/core/capabilities.ts";
 import { membersOf, noReplicas, sizeOf } from "../../sdk/core/ids.ts";
 import type { Treason } from "../../cluster/group/checks.ts";
 import { layoutOf, type Plan } from "../plan/planned.ts";
-import type { SubjectUse } from "../plan/subject.ts";
+import type { SystemUnderTest } from "../plan/subject.ts";
 import { loadProtocol } from "../../hosts/plugins/modules.ts";
 import type { Traitors } from "../result/checks.ts";
 
 /** Returns undefined for a run without traitors whose protocol is not Byzantine. */
 export const traitorsOf = async (
   plan: Plan,
-  { url, options }: SubjectUse,
+  { url, options }: SystemUnderTest,
   byGroup: readonly Treason[] = [],
 ): Promise<Traitors | undefined> => {
   const layout = layoutOf(plan);

@@ -5,7 +5,7 @@ import { perProtocol } from "../plan/per-protocol.ts";
 import { harnessOptions } from "../plan/harness-options.ts";
 import type { Plan } from "../plan/planned.ts";
 import { harnessName, ownerOf } from "../plan/precedence.ts";
-import { defaultsOf, type PluginUse, type SubjectUse } from "../plan/subject.ts";
+import { defaultsOf, type PluginUse, type SystemUnderTest } from "../plan/subject.ts";
 import { sweepAskedByName } from "./folder.ts";
 import type { SweepPlan } from "./plan.ts";
 import { settingName } from "../../sdk/core/setting.ts";
@@ -68,7 +68,7 @@ export const differencesOf = (a: SweepPlan, b: SweepPlan): Difference[] => {
   return [];
 };
 
-type Owner = Pick<SubjectUse, "options" | "defaults" | "former">;
+type Owner = Pick<SystemUnderTest, "options" | "defaults" | "former">;
 
 /** An option that a plan lacks came later, so that plan ran with its former value, or else with its default. */
 const differencesIn = (prefix: string, a: Owner, b: Owner, counts: (name: string) => boolean): Difference[] => {

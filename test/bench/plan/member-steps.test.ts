@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { Fault } from "../../../src/cluster/faults/scenario.ts";
 import { fixedMembersConflict, refuseNoMembers } from "../../../src/bench/plan/member-steps.ts";
-import type { SubjectUse } from "../../../src/bench/plan/subject.ts";
+import type { SystemUnderTest } from "../../../src/bench/plan/subject.ts";
 
 const refusal = (replicas: number, ...faults: readonly Fault[]): string => {
   try {
@@ -46,7 +46,7 @@ test.each<readonly [string, number, readonly Fault[]]>([
   expect(refusal(replicas, ...faults)).toBe(expected);
 });
 
-const subject = (name: string): SubjectUse => ({
+const subject = (name: string): SystemUnderTest => ({
   spec: name,
   name,
   title: name,

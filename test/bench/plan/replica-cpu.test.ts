@@ -3,7 +3,7 @@ import { runDefaults, type RunFlags } from "../../../src/bench/plan/flags.ts";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import { layoutOf, runsOf } from "../../../src/bench/plan/planned.ts";
 import { replayOf } from "../../../src/bench/plan/replay.ts";
-import { nodesOf, replicaCpuOf, shareConflict } from "../../../src/bench/plan/replica-cpu.ts";
+import { nodeCountOf, replicaCpuOf, shareConflict } from "../../../src/bench/plan/replica-cpu.ts";
 import { onNotice } from "../../../src/sdk/text/notices.ts";
 import { planSweep } from "../../../src/bench/sweep/plan.ts";
 
@@ -60,7 +60,7 @@ test("what cannot work is refused", async () => {
 
 test.each([false, true])("every node of the layout counts, with spread=%s", async (spread) => {
   const plan = await planWith({ "replica-cpu": "0.01", partitions: "2", spares: "1", spread });
-  expect(await nodesOf(plan.typed, 3, 1)).toBe(layoutOf(plan).nodes);
+  expect(await nodeCountOf(plan.typed, 3, 1)).toBe(layoutOf(plan).nodes);
 });
 
 test.each<[Partial<RunFlags>, number, number]>([

@@ -5,13 +5,13 @@ import { clientTrip, distancesFrom, type Spread } from "../../../cluster/network
 import { clientSites, type Topology } from "../../../cluster/network/topology.ts";
 import { spreadOf, type Plan } from "../../../bench/plan/planned.ts";
 import { regionOf } from "../../../bench/plan/regions.ts";
-import type { SubjectUse } from "../../../bench/plan/subject.ts";
+import type { SystemUnderTest } from "../../../bench/plan/subject.ts";
 import { atSite, type Mix } from "./latency.ts";
 import { type RankedKind, remainingSites, toleratesRegionLoss } from "./row.ts";
 import { type Estimate, stopped } from "./target.ts";
 
 export interface Entrant {
-  readonly use: SubjectUse;
+  readonly use: SystemUnderTest;
   readonly protocol: Protocol;
   readonly kinds: readonly RankedKind[];
 }
