@@ -1,8 +1,8 @@
 /** The built-in names that flags take, for shell completion and for hints in error messages. */
 import { planNames } from "../bench/sweep/plan-file.ts";
-import { costNames } from "../bench/plan/load-costs.ts";
-import { scenarioNames } from "../bench/plan/scenario.ts";
-import { topologyNames } from "../bench/plan/topology.ts";
+import { costNames } from "../bench/plan/draft/load-costs.ts";
+import { scenarioNames } from "../bench/plan/draft/scenario.ts";
+import { topologyNames } from "../bench/plan/draft/topology.ts";
 import { listPlugins } from "../hosts/plugins/modules.ts";
 import { protocolSets } from "../hosts/plugins/protocol-sets.ts";
 

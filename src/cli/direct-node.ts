@@ -1,6 +1,6 @@
 /** The process of a node that a run has started with `directLaunchOf`. It may hold the nodes of later runs too; see `KeptNodes`. */
 import { on } from "node:events";
-import { readNodeKeys } from "../bench/plan/key-files.ts";
+import { readNodeKeys } from "../bench/plan/cluster/key-files.ts";
 import { readStart, type DirectStart } from "../hosts/runtime/processes/node-process.ts";
 import type { ProcessRuntime } from "../hosts/runtime/processes/process-runtime.ts";
 import { serving } from "./serving.ts";

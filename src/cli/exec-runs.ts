@@ -12,7 +12,7 @@ import { jobsOf, runExperiment } from "../bench/run/experiment.ts";
 import { RunFailure } from "../bench/run/job.ts";
 import type { Outcome } from "../bench/run/outcome.ts";
 import { ResultFolder, takeFolder } from "../bench/run/result-folder.ts";
-import { runDefaults } from "../bench/plan/flags.ts";
+import { runDefaults } from "../bench/plan/state/flags.ts";
 import { planOf } from "../bench/plan/plan.ts";
 import type { Plan } from "../bench/plan/planned.ts";
 import type { RunResult } from "../bench/result/result.ts";

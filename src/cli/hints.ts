@@ -4,7 +4,7 @@ import { millisecond } from "../sdk/core/ids.ts";
 import { parseDuration } from "../sdk/core/option.ts";
 import { isList, listsIn } from "../bench/sweep/lists.ts";
 import type { SweepFlags } from "../bench/sweep/overrides.ts";
-import { harnessOptions } from "../bench/plan/harness-options.ts";
+import { harnessOptions } from "../bench/plan/state/harness-options.ts";
 import { builtInPlugin, listPlugins, loadProtocol, loadWorkload } from "../hosts/plugins/modules.ts";
 import { didYouMean } from "../sdk/text/did-you-mean.ts";
 import { withoutNotices } from "../sdk/text/notices.ts";

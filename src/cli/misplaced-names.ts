@@ -1,6 +1,6 @@
 /** Recognizes a name that was given to the wrong flag, such as a plan as a workload. It is loaded only after an error. */
 import { existsSync } from "node:fs";
-import { builtIn } from "../bench/plan/catalog.ts";
+import { builtIn } from "../bench/plan/draft/catalog.ts";
 import { variedFlags } from "../bench/sweep/vary.ts";
 import { builtInPlugin, listPlugins, loadWorkload, resolvePlugin } from "../hosts/plugins/modules.ts";
 import { protocolSets } from "../hosts/plugins/protocol-sets.ts";

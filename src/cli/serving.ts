@@ -1,7 +1,7 @@
 /** The life cycle of the processes `paxbench replica` and `paxbench load`. */
 import { UsageError } from "../sdk/core/errors.ts";
-import type { DiscoveryFlags } from "../bench/plan/discovery.ts";
-import { readNodeKeys } from "../bench/plan/key-files.ts";
+import type { DiscoveryFlags } from "../bench/plan/cluster/discovery.ts";
+import { readNodeKeys } from "../bench/plan/cluster/key-files.ts";
 import { writeToStderr } from "../hosts/plugins/worker-console.ts";
 import { failedIo, startedByRun, type ClusterConfig } from "../hosts/runtime/processes/config.ts";
 import { reportError } from "./errors.ts";
@@ -49,7 +49,7 @@ export const servingReplicas = async (
   const { serveReplica } = await import("../hosts/runtime/processes/replica.ts");
   const clusterFlags = `--cluster ${flags.cluster}${flags.discovery === undefined ? "" : ` --discovery ${flags.discovery}`}`;
   const extras = { keys: config.keys && readNodeKeys(config.keys, node), lies: flags.lie, clusterFlags };
-  const { discoveryOf, ownAddressOf } = await import("../bench/plan/discovery.ts");
+  const { discoveryOf, ownAddressOf } = await import("../bench/plan/cluster/discovery.ts");
   const settings = discoveryOf(flags, config);
   if (settings === null) return serving((fail) => serveReplica(config, node, fail, extras));
   const { Registrant } = await import("../hosts/runtime/discovery/registrant.ts");

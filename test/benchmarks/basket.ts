@@ -6,7 +6,7 @@ import { parseArgs } from "node:util";
 import { UsageError } from "../../src/sdk/core/errors.ts";
 import { millisecond } from "../../src/sdk/core/ids.ts";
 import { createRandom } from "../../src/sdk/core/random.ts";
-import { duration } from "../../src/bench/plan/flag-values.ts";
+import { duration } from "../../src/bench/plan/state/flag-values.ts";
 import { median } from "../../src/bench/result/interval.ts";
 import { mean } from "../../src/sdk/core/lists.ts";
 import { otherCheckout, ownCheckout } from "../support/checkouts.ts";

@@ -3,7 +3,7 @@
  * only answers requests with the leader of five replicas, and compares their processes' CPU time per request.
  */
 import { parseArgs } from "node:util";
-import { runDefaults } from "../../src/bench/plan/flags.ts";
+import { runDefaults } from "../../src/bench/plan/state/flags.ts";
 import { planOf } from "../../src/bench/plan/plan.ts";
 import type { RunResult } from "../../src/bench/result/result.ts";
 import { jobsOf } from "../../src/bench/run/experiment.ts";

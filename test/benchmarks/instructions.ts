@@ -8,7 +8,7 @@ import { execFile, spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { second } from "../../src/sdk/core/ids.ts";
-import { topologyFor } from "../../src/bench/plan/topology.ts";
+import { topologyFor } from "../../src/bench/plan/draft/topology.ts";
 import { loadProtocol, resolvePlugin } from "../../src/hosts/plugins/modules.ts";
 import { protocolSets } from "../../src/hosts/plugins/protocol-sets.ts";
 import { simulateProtocol } from "../../src/extras/testing/simulation.ts";

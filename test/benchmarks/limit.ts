@@ -7,7 +7,7 @@ import { jobsOf } from "../../src/bench/run/experiment.ts";
 import type { Job } from "../../src/bench/run/job.ts";
 import { inSlices, type Slices } from "../../src/hosts/runtime/coordinator/time-slices.ts";
 import { createRandom } from "../../src/sdk/core/random.ts";
-import { runDefaults } from "../../src/bench/plan/flags.ts";
+import { runDefaults } from "../../src/bench/plan/state/flags.ts";
 import { planOf } from "../../src/bench/plan/plan.ts";
 import { spreadName } from "../../src/report/series/spread.ts";
 import type { RunResult } from "../../src/bench/result/result.ts";

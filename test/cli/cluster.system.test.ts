@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { ClusterFile } from "../../src/bench/plan/cluster-file.ts";
+import type { ClusterFile } from "../../src/bench/plan/cluster/cluster-file.ts";
 import type { ResultFile } from "../../src/bench/result/result.ts";
 import { clusterOf, NodeProcess, until, written } from "../support/cluster.ts";
 import { launcher, runNode, waitingFor, type Ended, type CommandOptions } from "../support/command.ts";

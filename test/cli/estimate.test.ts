@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { runDefaults } from "../../src/bench/plan/flags.ts";
+import { runDefaults } from "../../src/bench/plan/state/flags.ts";
 import { planSweep, sweepJobs } from "../../src/bench/sweep/plan.ts";
 import { likelyJobs } from "../../src/bench/sweep/search.ts";
 import { isLongWait, lengthText, plannedSeconds } from "../../src/cli/estimate.ts";

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { readCluster, type ClusterFile } from "../../src/bench/plan/cluster-file.ts";
+import { readCluster, type ClusterFile } from "../../src/bench/plan/cluster/cluster-file.ts";
 import type { ResultFile, RunResult } from "../../src/bench/result/result.ts";
 import { RunningMembers } from "../../src/hosts/runtime/processes/running-members.ts";
 import { clusterOf, NodeProcess, until, written } from "../support/cluster.ts";

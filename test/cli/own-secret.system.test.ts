@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, onTestFinished, test, vi } from "vitest";
-import { readCluster } from "../../src/bench/plan/cluster-file.ts";
+import { readCluster } from "../../src/bench/plan/cluster/cluster-file.ts";
 import { servicePlanOf } from "../../src/extras/serve/plan/service.ts";
 import { Endpoint } from "../../src/hosts/transport/tcp/endpoint.ts";
 import { fingerprintBytes } from "../../src/hosts/transport/tcp/hello.ts";

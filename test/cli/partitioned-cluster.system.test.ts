@@ -3,7 +3,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { readCluster } from "../../src/bench/plan/cluster-file.ts";
+import { readCluster } from "../../src/bench/plan/cluster/cluster-file.ts";
 import { freePorts } from "../../src/hosts/runtime/processes/ports.ts";
 import { NodeProcess, until, written } from "../support/cluster.ts";
 import { launcher, runNode, type CommandOptions } from "../support/command.ts";

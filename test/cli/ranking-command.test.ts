@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { RunFlags } from "../../src/bench/plan/flags.ts";
+import type { RunFlags } from "../../src/bench/plan/state/flags.ts";
 import type { RunResult } from "../../src/bench/result/result.ts";
 import { rankingLine } from "../../src/cli/ranking-command.ts";
 import { doubtFor } from "../../src/report/findings/reasons.ts";

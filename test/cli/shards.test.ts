@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { parseShard } from "../../src/sdk/text/shard.ts";
 import { planSweep, sweepJobs } from "../../src/bench/sweep/plan.ts";
-import { runDefaults } from "../../src/bench/plan/flags.ts";
+import { runDefaults } from "../../src/bench/plan/state/flags.ts";
 
 describe("--shard", () => {
   it("counts from 1, and takes 0 for the last part", () => {

@@ -3,7 +3,7 @@ import { chmodSync } from "node:fs";
 import { delimiter, dirname } from "node:path";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { UsageError } from "paxbench";
-import type { RunFlags } from "../../src/bench/plan/flags.ts";
+import type { RunFlags } from "../../src/bench/plan/state/flags.ts";
 import { planOf } from "../../src/bench/plan/plan.ts";
 import { transports } from "../../src/bench/plan/planned.ts";
 import { listPlugins } from "../../src/hosts/plugins/modules.ts";

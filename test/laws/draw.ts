@@ -2,8 +2,8 @@
 import { readFileSync } from "node:fs";
 import { relative } from "node:path";
 import { fileURLToPath } from "node:url";
-import { builtIn } from "../../src/bench/plan/catalog.ts";
-import { readTopology } from "../../src/bench/plan/distances/topology-file.ts";
+import { builtIn } from "../../src/bench/plan/draft/catalog.ts";
+import { readTopology } from "../../src/bench/plan/draft/distances/topology-file.ts";
 import { listPlugins, builtInPlugin, loadProtocol } from "../../src/hosts/plugins/modules.ts";
 import { capabilitiesOf } from "../../src/sdk/core/capabilities.ts";
 import { createRandom, type Random, shuffled } from "../../src/sdk/core/random.ts";

@@ -1,10 +1,10 @@
 // @module-tag simulation
 /** The law of effect: each option of `paxbench list run` either changes a run or is refused. */
 import { expect, test } from "vitest";
-import { harnessOptions, type HarnessOptions } from "../../src/bench/plan/harness-options.ts";
+import { harnessOptions, type HarnessOptions } from "../../src/bench/plan/state/harness-options.ts";
 import { planOf } from "../../src/bench/plan/plan.ts";
 import { runsOf, type Plan } from "../../src/bench/plan/planned.ts";
-import type { RunFlags } from "../../src/bench/plan/flags.ts";
+import type { RunFlags } from "../../src/bench/plan/state/flags.ts";
 import { protocolHost } from "../../src/bench/run/live.ts";
 import { planRun } from "../../src/cli/run/plan.ts";
 import { UsageError } from "../../src/sdk/core/errors.ts";

@@ -1,7 +1,7 @@
 // @module-tag simulation
 /** Tries to refute the laws of src/DESIGN.md with a few commands. test/campaigns/laws.ts tries a thousand. */
 import { describe, expect, test } from "vitest";
-import { builtIn } from "../../src/bench/plan/catalog.ts";
+import { builtIn } from "../../src/bench/plan/draft/catalog.ts";
 import { hasShares } from "../../src/cluster/network/shares.ts";
 import { listPlugins } from "../../src/hosts/plugins/modules.ts";
 import { readKinds } from "../../src/sdk/core/read-kind.ts";

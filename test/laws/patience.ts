@@ -1,5 +1,5 @@
 /** Halving or doubling `requestTimeout` reverses no verdict on the longest wait, nor one on throughput without faults. */
-import { harnessOptions } from "../../src/bench/plan/harness-options.ts";
+import { harnessOptions } from "../../src/bench/plan/state/harness-options.ts";
 import { changed, valueIn } from "./command.ts";
 import type { Comparison, Law } from "./law.ts";
 import { areOpposite, changeText, matched, verdictsOfRun } from "./verdicts.ts";

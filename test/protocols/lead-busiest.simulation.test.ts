@@ -8,7 +8,7 @@ import omnipaxos from "../../protocols/omnipaxos/index.ts";
 import raft from "../../protocols/raft/index.ts";
 import { readFrame } from "../../src/cluster/engine/frames.ts";
 import { summarize } from "../../src/cluster/measure/latency.ts";
-import { topologyFor } from "../../src/bench/plan/topology.ts";
+import { topologyFor } from "../../src/bench/plan/draft/topology.ts";
 import { sampled } from "../support/wide.ts";
 
 const { topology } = topologyFor("epaxos5-aws-2020", null);

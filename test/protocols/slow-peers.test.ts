@@ -10,7 +10,7 @@ import { readFrame } from "../../src/cluster/engine/frames.ts";
 import type { Fault } from "../../src/cluster/faults/scenario.ts";
 import { isProbe } from "../../src/sdk/kit/instances/probe.ts";
 import { roundTrip } from "../../src/cluster/network/topology.ts";
-import { topologyFor } from "../../src/bench/plan/topology.ts";
+import { topologyFor } from "../../src/bench/plan/draft/topology.ts";
 import { simulation } from "../support/kinds.ts";
 
 const { topology } = topologyFor("epaxos5-aws-2020", 5);

@@ -9,7 +9,7 @@ import { createRandom } from "../../src/sdk/core/random.ts";
 import { Engine } from "../../src/cluster/engine/engine.ts";
 import type { EngineHost, Observer } from "../../src/cluster/engine/host.ts";
 import { createServiceMachine } from "../../src/cluster/machines/service/machine.ts";
-import { readCluster, type ClusterFile } from "../../src/bench/plan/cluster-file.ts";
+import { readCluster, type ClusterFile } from "../../src/bench/plan/cluster/cluster-file.ts";
 import { loadProtocol } from "../../src/hosts/plugins/modules.ts";
 import { journalOwner } from "../../src/hosts/runtime/processes/journal-owner.ts";
 import { readContents } from "../../src/hosts/storage/format.ts";

@@ -4,7 +4,7 @@ import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, onTestFinished, test } from "vitest";
-import { readCluster } from "../../src/bench/plan/cluster-file.ts";
+import { readCluster } from "../../src/bench/plan/cluster/cluster-file.ts";
 import { freePorts } from "../../src/hosts/runtime/processes/ports.ts";
 import { launcher } from "../support/command.ts";
 import { folderWith, notices, saved } from "../support/saved.ts";

@@ -15,7 +15,7 @@ import { call as etcdCall, etcdKey } from "../../src/cluster/machines/etcd/calls
 import { call as serviceCall, serviceKey } from "../../src/cluster/machines/service/calls.ts";
 import { createServiceMachine } from "../../src/cluster/machines/service/machine.ts";
 import { decodePhase } from "../../src/cluster/machines/service/phases.ts";
-import { readCluster } from "../../src/bench/plan/cluster-file.ts";
+import { readCluster } from "../../src/bench/plan/cluster/cluster-file.ts";
 import { loadReplicated } from "../../src/hosts/plugins/machine.ts";
 import { loadProtocol } from "../../src/hosts/plugins/modules.ts";
 import { groupIn, journalFolder, shapeOf } from "../../src/hosts/runtime/processes/config.ts";

@@ -1,5 +1,5 @@
 /** Draws an experiment, and tries to reverse each of its leads with other seeds and other orders of the same sites. */
-import type { RunFlags } from "../../src/bench/plan/flags.ts";
+import type { RunFlags } from "../../src/bench/plan/state/flags.ts";
 import { planOf } from "../../src/bench/plan/plan.ts";
 import { latencies, throughput } from "../../src/report/findings/metrics.ts";
 import { contenders, isAhead, isBetter } from "../../src/report/findings/rank.ts";

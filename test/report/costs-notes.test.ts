@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { costsUsed } from "../../src/bench/plan/cost-file.ts";
-import { loadCosts } from "../../src/bench/plan/load-costs.ts";
+import { costsUsed } from "../../src/bench/plan/draft/cost-file.ts";
+import { loadCosts } from "../../src/bench/plan/draft/load-costs.ts";
 import { planOf } from "../../src/bench/plan/plan.ts";
-import { askedFor } from "../../src/bench/plan/upgrade.ts";
+import { askedFor } from "../../src/bench/plan/migrations/upgrade.ts";
 import { origin } from "../../src/report/paper/caption.ts";
 import { costs, virtualTime } from "../../src/report/series/simulated.ts";
 import { flagsOf } from "../support/flags.ts";

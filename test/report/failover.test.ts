@@ -1,5 +1,5 @@
 import { beforeAll, expect, test } from "vitest";
-import type { RunFlags } from "../../src/bench/plan/flags.ts";
+import type { RunFlags } from "../../src/bench/plan/state/flags.ts";
 import { planOf } from "../../src/bench/plan/plan.ts";
 import { extraWarmupOf, runsOf } from "../../src/bench/plan/planned.ts";
 import { compareResults } from "../../src/bench/analysis/comparison.ts";

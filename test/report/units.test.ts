@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { harnessOptions, timeUnits } from "../../src/bench/plan/harness-options.ts";
+import { harnessOptions, timeUnits } from "../../src/bench/plan/state/harness-options.ts";
 import { numericAxis } from "../../src/report/figures/value-axis.ts";
 import { valueNamed } from "../../src/report/series/spoken.ts";
 import { panelName, valueText } from "../../src/report/series/sweep-points.ts";

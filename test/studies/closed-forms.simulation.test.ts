@@ -2,7 +2,7 @@
 // @module-tag simulation
 import { expect, test } from "vitest";
 import { planSweep } from "../../src/bench/sweep/plan.ts";
-import type { RunFlags } from "../../src/bench/plan/flags.ts";
+import type { RunFlags } from "../../src/bench/plan/state/flags.ts";
 import { flagsOf } from "../support/flags.ts";
 import { simulatedResult } from "../support/simulated-result.ts";
 import { predictionOf } from "./closed-forms.ts";

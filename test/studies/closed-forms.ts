@@ -2,7 +2,7 @@
 import { clientTrip, distancesFrom } from "../../src/cluster/network/closed-forms.ts";
 import { clientSites } from "../../src/cluster/network/topology.ts";
 import { layoutOf, spreadOf, type Plan } from "../../src/bench/plan/planned.ts";
-import type { SystemUnderTest } from "../../src/bench/plan/subject.ts";
+import type { SystemUnderTest } from "../../src/bench/plan/draft/system-under-test.ts";
 import { loadProtocol } from "../../src/hosts/plugins/modules.ts";
 
 export interface Prediction {

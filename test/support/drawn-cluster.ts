@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { RunFlags } from "../../src/bench/plan/flags.ts";
+import type { RunFlags } from "../../src/bench/plan/state/flags.ts";
 import { createRandom } from "../../src/sdk/core/random.ts";
 import { flagsOf } from "./flags.ts";
 

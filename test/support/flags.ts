@@ -1,5 +1,5 @@
-import type { RunFlags } from "../../src/bench/plan/flags.ts";
-import { runDefaults } from "../../src/bench/plan/flags.ts";
+import type { RunFlags } from "../../src/bench/plan/state/flags.ts";
+import { runDefaults } from "../../src/bench/plan/state/flags.ts";
 
 /** As the command line fills them in; simulated, where nothing else is given. */
 export const flagsOf = (given: Partial<RunFlags> = {}): RunFlags => ({

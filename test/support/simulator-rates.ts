@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { second } from "../../src/sdk/core/ids.ts";
-import { topologyFor } from "../../src/bench/plan/topology.ts";
+import { topologyFor } from "../../src/bench/plan/draft/topology.ts";
 import { median } from "../../src/bench/result/interval.ts";
 import type { Minutes, Taken } from "./simulated-minutes.ts";
 

@@ -1,7 +1,7 @@
 /** At a conflict rate of 0, no request meets another on its key, even if commits come long after their replies. */
 // @module-tag simulation
 import { expect, test } from "vitest";
-import type { RunFlags } from "../../src/bench/plan/flags.ts";
+import type { RunFlags } from "../../src/bench/plan/state/flags.ts";
 import { planOf } from "../../src/bench/plan/plan.ts";
 import { flagsOf } from "../support/flags.ts";
 import { saved } from "../support/saved.ts";

@@ -1,7 +1,7 @@
 /** Runs a YCSB file with deletes. */
 // @module-tag simulation
 import { expect, test } from "vitest";
-import type { RunFlags } from "../../src/bench/plan/flags.ts";
+import type { RunFlags } from "../../src/bench/plan/state/flags.ts";
 import { planOf } from "../../src/bench/plan/plan.ts";
 import { kindRows } from "../../src/bench/result/kinds.ts";
 import { header } from "../../src/report/terminal/header.ts";

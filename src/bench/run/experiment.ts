@@ -7,7 +7,7 @@ import { runOn, type ExperimentHooks, type Job, type JobProgress } from "./job.t
 import { runAllPaired, runTogether } from "./paired.ts";
 import { resultOf } from "./result-of.ts";
 import type { WarmClusters } from "./warm-clusters.ts";
-import { memoryOf } from "../plan/memory.ts";
+import { memoryOf } from "../plan/check/memory.ts";
 import { runsOf, type Plan } from "../plan/planned.ts";
 import { Interrupted } from "../../hosts/runtime/coordinator/coordinate.ts";
 

@@ -2,7 +2,7 @@
 import { resolve } from "node:path";
 import { schedulingNow } from "../../hosts/runtime/tuning/scheduling.ts";
 import { millisecond, noReplicas } from "../../sdk/core/ids.ts";
-import { hostKindOf, type HostKind } from "../plan/hosts.ts";
+import { hostKindOf, type HostKind } from "../plan/check/hosts.ts";
 import type { Plan, PlannedRun } from "../plan/planned.ts";
 import { protocolHost, systemHost } from "./live.ts";
 import type { Host } from "./outcome.ts";

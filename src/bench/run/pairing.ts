@@ -1,8 +1,8 @@
 /** Divides the jobs of a paired experiment into the groups that are up at the same time. */
 import { usableMemory } from "../../hosts/runtime/coordinator/machine.ts";
 import { createRandom, shuffled } from "../../sdk/core/random.ts";
-import { generatorsOf } from "../plan/generators.ts";
-import { memoryOf, valueBytesOf } from "../plan/memory.ts";
+import { generatorsOf } from "../plan/check/generators.ts";
+import { memoryOf, valueBytesOf } from "../plan/check/memory.ts";
 import type { Job } from "./job.ts";
 import { clusterKeyOf } from "./warm-clusters.ts";
 

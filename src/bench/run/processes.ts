@@ -3,12 +3,12 @@ import { generateKeySync } from "node:crypto";
 import { join } from "node:path";
 import type { RunOutcome } from "../../hosts/runtime/coordinator/outcome.ts";
 import { freePorts } from "../../hosts/runtime/processes/ports.ts";
-import type { Given } from "../plan/cluster-file.ts";
+import type { Given } from "../plan/cluster/cluster-file.ts";
 import { layoutOf } from "../plan/planned.ts";
 import { choosesBatch, schedulingNow, workAsBatch } from "../../hosts/runtime/tuning/scheduling.ts";
-import { configOf, nodesInFile } from "../plan/cluster-config.ts";
+import { configOf, nodesInFile } from "../plan/cluster/cluster-config.ts";
 import { inScratch, type LiveRun } from "./live.ts";
-import { splitOf } from "../plan/per-protocol.ts";
+import { splitOf } from "../plan/state/per-protocol.ts";
 
 export const inProcesses = async ({
   plan,
@@ -45,7 +45,7 @@ export const inProcesses = async ({
   const { runInProcesses } = await import("../../hosts/runtime/processes/run.ts");
   return inScratch(scratch, async () => {
     if (cluster.keys !== undefined)
-      (await import("../plan/key-files.ts")).writeFreshKeys(join(scratch, cluster.keys), settings);
+      (await import("../plan/cluster/key-files.ts")).writeFreshKeys(join(scratch, cluster.keys), settings);
     const [config, gains] = await Promise.all([configOf(cluster, join(scratch, "cluster")), gaining]);
     const endBatchWork = gains ? workAsBatch() : null;
     const scheduling = endBatchWork ? "batch" : schedulingNow();

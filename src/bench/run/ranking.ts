@@ -1,6 +1,6 @@
 /** Chooses the one command that would rank single live runs. The terminal and the page both show it. */
 import { watchFlags, withoutFlags, withoutOutput } from "../plan/arguments.ts";
-import { runDefaults } from "../plan/flags.ts";
+import { runDefaults } from "../plan/state/flags.ts";
 import { shareOfCoreFor } from "../analysis/cores.ts";
 import { farMs } from "../analysis/lead.ts";
 import type { ResultFile, RunResult } from "../result/result.ts";

@@ -3,7 +3,7 @@ import { capabilitiesOf } from "../../sdk/core/capabilities.ts";
 import { membersOf, noReplicas, sizeOf } from "../../sdk/core/ids.ts";
 import type { Treason } from "../../cluster/group/checks.ts";
 import { layoutOf, type Plan } from "../plan/planned.ts";
-import type { SystemUnderTest } from "../plan/subject.ts";
+import type { SystemUnderTest } from "../plan/draft/system-under-test.ts";
 import { loadProtocol } from "../../hosts/plugins/modules.ts";
 import type { Traitors } from "../result/checks.ts";
 

@@ -4,8 +4,8 @@
  */
 import { UsageError } from "../../sdk/core/errors.ts";
 import { parseNumber } from "../../sdk/core/spelling.ts";
-import { maxRate } from "../plan/draft.ts";
-import type { RunFlags } from "../plan/flags.ts";
+import { maxRate } from "../plan/draft/draft.ts";
+import type { RunFlags } from "../plan/state/flags.ts";
 import { parseThreshold } from "../analysis/threshold.ts";
 import type { Ramp } from "./saturate.ts";
 

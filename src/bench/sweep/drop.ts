@@ -4,12 +4,12 @@
  */
 import type { UsageError } from "../../sdk/core/errors.ts";
 import { settingName, withoutOwner } from "../../sdk/core/setting.ts";
-import { UnusedSetting } from "../plan/conflicts.ts";
-import type { Draft } from "../plan/draft.ts";
-import { isOfMember, unusedIn } from "../plan/drop.ts";
-import type { RunFlags } from "../plan/flags.ts";
-import type { Implied } from "../plan/imply.ts";
-import { isProtocol } from "../plan/subject.ts";
+import { UnusedSetting } from "../plan/check/conflicts.ts";
+import type { Draft } from "../plan/draft/draft.ts";
+import { isOfMember, unusedIn } from "../plan/drop/drop.ts";
+import type { RunFlags } from "../plan/state/flags.ts";
+import type { Implied } from "../plan/imply/imply.ts";
+import { isProtocol } from "../plan/draft/system-under-test.ts";
 import type { Setting, Stated, StatedPoint } from "./state.ts";
 
 export type DraftedPoint = StatedPoint & Draft;

@@ -3,7 +3,7 @@ import { UsageError } from "../../sdk/core/errors.ts";
 import { maxReplicas } from "../../sdk/core/ids.ts";
 import { parseWhole } from "../../sdk/core/spelling.ts";
 import { quoted } from "../../sdk/text/shell.ts";
-import { siteChoiceOf } from "../plan/site-choice.ts";
+import { siteChoiceOf } from "../plan/draft/site-choice.ts";
 import type { Merged } from "./overrides.ts";
 
 /** Spreads `count` replicas evenly. The first regions get those that are left over. */

@@ -1,8 +1,8 @@
 /** Reads the plan files that describe sweeps (`--plan`). */
 import { z } from "zod";
-import type { RunFlags } from "../plan/flags.ts";
-import { builtIn, fileOf } from "../plan/catalog.ts";
-import { harnessName } from "../plan/precedence.ts";
+import type { RunFlags } from "../plan/state/flags.ts";
+import { builtIn, fileOf } from "../plan/draft/catalog.ts";
+import { harnessName } from "../plan/state/precedence.ts";
 import { allowedOf, decidingMetrics } from "../result/metric.ts";
 import { clientKeys } from "../result/client-keys.ts";
 import type { ResultFile } from "../result/result.ts";

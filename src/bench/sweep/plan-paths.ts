@@ -5,9 +5,9 @@ import { spelled } from "../../sdk/core/spelling.ts";
 import { notice } from "../../sdk/text/notices.ts";
 import { listPlugins } from "../../hosts/plugins/modules.ts";
 import { protocolSets } from "../../hosts/plugins/protocol-sets.ts";
-import { builtIn } from "../plan/catalog.ts";
-import { freeWork } from "../plan/flags.ts";
-import { topologyNames } from "../plan/topology.ts";
+import { builtIn } from "../plan/draft/catalog.ts";
+import { freeWork } from "../plan/state/flags.ts";
+import { topologyNames } from "../plan/draft/topology.ts";
 
 /** The settings that may name a file, with their built-in names. */
 const builtInNames = new Map<string, () => readonly string[]>([

@@ -1,10 +1,10 @@
 /** Plans further points of a sweep from the flags of its stored points. */
-import { whileInDoubt } from "../plan/enough.ts";
-import type { RunFlags } from "../plan/flags.ts";
-import { draftsIn } from "../plan/draft.ts";
-import { dropUnused } from "../plan/drop.ts";
+import { whileInDoubt } from "../plan/draft/enough.ts";
+import type { RunFlags } from "../plan/state/flags.ts";
+import { draftsIn } from "../plan/draft/draft.ts";
+import { dropUnused } from "../plan/drop/drop.ts";
 import type { Plan } from "../plan/planned.ts";
-import { askedFor } from "../plan/upgrade.ts";
+import { askedFor } from "../plan/migrations/upgrade.ts";
 import type { RunResult, Varied } from "../result/result.ts";
 import { withScaledTimers } from "./overrides.ts";
 import type { SweepPlan, SweepPoint } from "./plan.ts";

@@ -1,11 +1,11 @@
 /** Decides whether two shards ran the same experiment, however it was typed and whichever versions planned them. */
 import { UsageError } from "../../sdk/core/errors.ts";
 import type { OptionValue } from "../../sdk/core/option.ts";
-import { perProtocol } from "../plan/per-protocol.ts";
-import { harnessOptions } from "../plan/harness-options.ts";
+import { perProtocol } from "../plan/state/per-protocol.ts";
+import { harnessOptions } from "../plan/state/harness-options.ts";
 import type { Plan } from "../plan/planned.ts";
-import { harnessName, ownerOf } from "../plan/precedence.ts";
-import { defaultsOf, type PluginUse, type SystemUnderTest } from "../plan/subject.ts";
+import { harnessName, ownerOf } from "../plan/state/precedence.ts";
+import { defaultsOf, type PluginUse, type SystemUnderTest } from "../plan/draft/system-under-test.ts";
 import { sweepAskedByName } from "./folder.ts";
 import type { SweepPlan } from "./plan.ts";
 import { settingName } from "../../sdk/core/setting.ts";

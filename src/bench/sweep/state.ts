@@ -3,9 +3,9 @@ import { UsageError } from "../../sdk/core/errors.ts";
 import { inputLimits } from "../../sdk/core/limits.ts";
 import { settingName, settingValue } from "../../sdk/core/setting.ts";
 import { parseList, parseWhole } from "../../sdk/core/spelling.ts";
-import { refuseBothCounts } from "../plan/check.ts";
-import { withFittingDefaults, type RunFlags } from "../plan/flags.ts";
-import { hasOption, noticeTaken } from "../plan/precedence.ts";
+import { refuseBothCounts } from "../plan/check/check.ts";
+import { withFittingDefaults, type RunFlags } from "../plan/state/flags.ts";
+import { hasOption, noticeTaken } from "../plan/state/precedence.ts";
 import { refuseSizesAtFixedSites } from "./fixed-sites.ts";
 import { isOneValue, listsIn, mayHaveLists, withVaried } from "./lists.ts";
 import {

@@ -1,5 +1,5 @@
 /** Shows the fitted costs, and the live runs beside their simulations. */
-import { type CostFile, usualCostKinds } from "../../bench/plan/cost-file.ts";
+import { type CostFile, usualCostKinds } from "../../bench/plan/draft/cost-file.ts";
 import { alignedPercent, wholePercent } from "../../bench/result/percent.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import type { Calibrated, CalibrationRun } from "../../extras/studies/calibrate/calibration.ts";

@@ -20,9 +20,11 @@ export default class Client extends Command {
 
   async run(): Promise<void> {
     const { flags } = await this.parse(Client);
-    const { duration } = await import("../../bench/plan/flag-values.ts");
+    const { duration } = await import("../../bench/plan/state/flag-values.ts");
     const timeout = duration("--timeout", flags.timeout, millisecond);
-    const config = await (await import("../../bench/plan/discovery.ts")).locatedCluster(flags.cluster, flags.discovery);
+    const config = await (
+      await import("../../bench/plan/cluster/discovery.ts")
+    ).locatedCluster(flags.cluster, flags.discovery);
     const { runLines } = await import("../../extras/serve/line-session.ts");
     const protocol = await (await import("../../hosts/plugins/modules.ts")).loadProtocol(config.protocol);
     await runLines(config, protocol, timeout / millisecond, {

@@ -11,7 +11,7 @@ export default class Manager extends Command {
 
   async run(): Promise<void> {
     const { flags } = await this.parse(Manager);
-    const { readCluster, memberOf } = await import("../../bench/plan/cluster-file.ts");
+    const { readCluster, memberOf } = await import("../../bench/plan/cluster/cluster-file.ts");
     const config = await readCluster(flags.cluster, flags.discovery !== undefined);
     const { servingReplicas } = await import("../serving.ts");
     if (config.partitioning === undefined)

@@ -37,13 +37,13 @@ export default class Members extends Command {
   async run(): Promise<{ readonly replicas: readonly RunningReplica[] }> {
     const { raw, flags } = await this.parse(Members);
     const words = argumentsIn(raw);
-    const { wantedGroupOf, wantedMembersOf } = await import("../../bench/plan/wanted-members.ts");
-    const { readCluster } = await import("../../bench/plan/cluster-file.ts");
+    const { wantedGroupOf, wantedMembersOf } = await import("../../bench/plan/cluster/wanted-members.ts");
+    const { readCluster } = await import("../../bench/plan/cluster/cluster-file.ts");
     const config = await readCluster(flags.cluster, flags.discovery !== undefined);
     const group = wantedGroupOf(flags, config);
     const change = await wantedMembersOf(words, config, group);
     const { RunningMembers } = await import("../../hosts/runtime/processes/running-members.ts");
-    const { directoryOf } = await import("../../bench/plan/discovery.ts");
+    const { directoryOf } = await import("../../bench/plan/cluster/discovery.ts");
     const directory = await directoryOf(flags, config);
     const running = new RunningMembers(directory?.config ?? config, group);
     try {

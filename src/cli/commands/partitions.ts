@@ -28,7 +28,9 @@ export default class Partitions extends Command {
 
   async run(): Promise<PartitionsView> {
     const { raw, flags } = await this.parse(Partitions);
-    const config = await (await import("../../bench/plan/discovery.ts")).locatedCluster(flags.cluster, flags.discovery);
+    const config = await (
+      await import("../../bench/plan/cluster/discovery.ts")
+    ).locatedCluster(flags.cluster, flags.discovery);
     if (config.partitioning === undefined)
       throw new UsageError(`${flags.cluster} has no partitions; the file needs the fields "partitions" and "manager"`);
     const words = argumentsIn(raw);

@@ -129,7 +129,7 @@ export default class Serve extends Command {
       );
     }
     const signal = onInterrupt();
-    const { directoryOf } = await import("../../bench/plan/discovery.ts");
+    const { directoryOf } = await import("../../bench/plan/cluster/discovery.ts");
     const directory = await directoryOf(flags, config, plan.starts);
     try {
       await serve({ ...plan, config: directory?.config ?? config }, hooks, signal, directory);

@@ -40,8 +40,10 @@ export default class Snapshot extends Command {
     const { action, file } = args;
     if (action === "restore" && flags.id !== undefined)
       throw new UsageError(`--id ${flags.id}: a restore goes to all replicas; allowed with snapshot save`);
-    const config = await (await import("../../bench/plan/discovery.ts")).locatedCluster(flags.cluster, flags.discovery);
-    const { memberOf } = await import("../../bench/plan/cluster-file.ts");
+    const config = await (
+      await import("../../bench/plan/cluster/discovery.ts")
+    ).locatedCluster(flags.cluster, flags.discovery);
+    const { memberOf } = await import("../../bench/plan/cluster/cluster-file.ts");
     const only = flags.id === undefined ? null : memberOf(flags.id, config.replicas);
     const { restoreFile, saveFile } = await import("../../extras/serve/backup/commands.ts");
     const { size } = await import("../../report/text.ts");

@@ -5,7 +5,7 @@ import { maxReplicas, second } from "../../sdk/core/ids.ts";
 import { parseDuration } from "../../sdk/core/option.ts";
 import { drawnRun, faultless } from "../../hosts/exec/faults.ts";
 import { sumOf, type Tally } from "../../extras/fuzz/tally.ts";
-import { wholeNumber } from "../../bench/plan/flag-values.ts";
+import { wholeNumber } from "../../bench/plan/state/flag-values.ts";
 import { parseShard, seedsOfShard, shardSuffix } from "../../sdk/text/shard.ts";
 import { quoted } from "../../sdk/text/shell.ts";
 import type { Command } from "../command.ts";

@@ -1,8 +1,8 @@
 /** Reads a saved case. In version 1 of the format, some names had other owners, so its settings are migrated. */
-import { findLoad } from "../../bench/plan/draft.ts";
-import { runDefaults } from "../../bench/plan/flags.ts";
-import { hasOption } from "../../bench/plan/precedence.ts";
-import { isBuiltInName, loadProtocols } from "../../bench/plan/protocols.ts";
+import { findLoad } from "../../bench/plan/draft/draft.ts";
+import { runDefaults } from "../../bench/plan/state/flags.ts";
+import { hasOption } from "../../bench/plan/state/precedence.ts";
+import { isBuiltInName, loadProtocols } from "../../bench/plan/draft/protocols.ts";
 import { readCase, type KeptCase } from "../../extras/fuzz/case-file.ts";
 import { aliased } from "../../hosts/plugins/alias.ts";
 import { isBuiltIn } from "../../hosts/plugins/modules.ts";

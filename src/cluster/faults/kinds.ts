@@ -3,7 +3,7 @@ import type { Fault } from "./scenario.ts";
 
 export type Kind = Fault["type"];
 
-/** The simulator can take every step. The other hosts are those of src/bench/plan/hosts.ts. */
+/** The simulator can take every step. The other hosts are those of src/bench/plan/check/hosts.ts. */
 type Host = "threads" | "processes" | "external" | "exec";
 
 interface Description {

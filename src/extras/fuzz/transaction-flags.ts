@@ -6,7 +6,7 @@ import type { CaseLimits } from "./case.ts";
 import { maxDrawnPartitions } from "./transactions.ts";
 import type { Plan } from "../../bench/plan/planned.ts";
 import { loadWorkload } from "../../hosts/plugins/modules.ts";
-import { harnessSettings } from "../../bench/plan/precedence.ts";
+import { harnessSettings } from "../../bench/plan/state/precedence.ts";
 import { parseSettings } from "../../sdk/core/setting.ts";
 
 interface Flags {

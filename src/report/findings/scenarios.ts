@@ -1,6 +1,6 @@
 /** Describes the scenarios of a section, each in one line. */
-import { downPrefix, regionDown } from "../../bench/plan/regions.ts";
-import { scenarioNames, scenarioSummary } from "../../bench/plan/scenario.ts";
+import { downPrefix, regionDown } from "../../bench/plan/draft/regions.ts";
+import { scenarioNames, scenarioSummary } from "../../bench/plan/draft/scenario.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import { faultInWords } from "../faults.ts";
 import { duration } from "../text.ts";

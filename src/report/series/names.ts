@@ -1,5 +1,5 @@
 /** The names that people read for things that JSON and CSV store under short keys. */
-import { lan } from "../../bench/plan/flags.ts";
+import { lan } from "../../bench/plan/state/flags.ts";
 import { cached } from "./cached.ts";
 import type { Limit, RunResult } from "../../bench/result/result.ts";
 import type { ReadKind } from "../../sdk/core/read-kind.ts";

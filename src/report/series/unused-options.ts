@@ -1,5 +1,5 @@
 /** Names the options that had no effect, and keeps them out of the conditions and sentences of an answer. */
-import { formerNeeds, isUnused, unusedAmong } from "../../bench/plan/unused-options.ts";
+import { formerNeeds, isUnused, unusedAmong } from "../../bench/plan/migrations/unused-options.ts";
 import { type NamedRuns, noteOn } from "../../bench/analysis/caveats.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import { distinct } from "../../sdk/core/lists.ts";

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import type { RunFlags } from "../../../src/bench/plan/flags.ts";
+import type { RunFlags } from "../../../src/bench/plan/state/flags.ts";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import type { RunResult } from "../../../src/bench/result/result.ts";
 import { flagsOf } from "../../support/flags.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { RunFlags } from "../../../src/bench/plan/flags.ts";
+import type { RunFlags } from "../../../src/bench/plan/state/flags.ts";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import { packetLossRules } from "../../../src/bench/analysis/packet-loss.ts";
 import { Packets } from "../../../src/cluster/network/packet-loss.ts";

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { runDefaults } from "../../../src/bench/plan/flags.ts";
+import { runDefaults } from "../../../src/bench/plan/state/flags.ts";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import { runsOf } from "../../../src/bench/plan/planned.ts";
-import { loadProtocols, namedProtocols, withoutSettingsOf } from "../../../src/bench/plan/protocols.ts";
+import { loadProtocols, namedProtocols, withoutSettingsOf } from "../../../src/bench/plan/draft/protocols.ts";
 import { replayOf } from "../../../src/bench/plan/replay.ts";
 import { unservedSites } from "../../../src/bench/analysis/outage.ts";
 import { warned } from "../../../src/bench/analysis/warning-rules.ts";

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, describe, expect, it } from "vitest";
-import { memberOf, readCluster } from "../../../src/bench/plan/cluster-file.ts";
+import { memberOf, readCluster } from "../../../src/bench/plan/cluster/cluster-file.ts";
 import { UsageError } from "../../../src/sdk/core/errors.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-cluster-file-"));

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { costsOf, sharedMachineOf, type CostFile } from "../../../src/bench/plan/cost-file.ts";
+import { costsOf, sharedMachineOf, type CostFile } from "../../../src/bench/plan/draft/cost-file.ts";
 import { noCosts } from "../../../src/hosts/sim/costs.ts";
 
 const file: CostFile = {

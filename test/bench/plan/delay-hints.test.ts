@@ -1,7 +1,7 @@
 /** Which remarks, headings and fields say what the numbers of a topology mean. */
 import { describe, expect, test } from "vitest";
-import { hintsOf } from "../../../src/bench/plan/distances/hints.ts";
-import { readTopology } from "../../../src/bench/plan/distances/topology-file.ts";
+import { hintsOf } from "../../../src/bench/plan/draft/distances/hints.ts";
+import { readTopology } from "../../../src/bench/plan/draft/distances/topology-file.ts";
 import { flagsOf } from "../../support/flags.ts";
 import { notices, saved } from "../../support/saved.ts";
 

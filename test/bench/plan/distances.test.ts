@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { readTopology } from "../../../src/bench/plan/distances/topology-file.ts";
+import { readTopology } from "../../../src/bench/plan/draft/distances/topology-file.ts";
 import { folderWith, notices, saved, savings } from "../../support/saved.ts";
 
 const sites = ["São Paulo", "us-east-1", "Zürich"];

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { askedFor } from "../../../src/bench/plan/upgrade.ts";
+import { askedFor } from "../../../src/bench/plan/migrations/upgrade.ts";
 import { commandOf } from "../../laws/command.ts";
 import { jobsOfCommand } from "../../laws/execute.ts";
 import { saved } from "../../support/saved.ts";

@@ -1,12 +1,12 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { runDefaults } from "../../../src/bench/plan/flags.ts";
-import { hostKindOf } from "../../../src/bench/plan/hosts.ts";
+import { runDefaults } from "../../../src/bench/plan/state/flags.ts";
+import { hostKindOf } from "../../../src/bench/plan/check/hosts.ts";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import { loadSettingsOf, runsOf } from "../../../src/bench/plan/planned.ts";
 import { replayOf } from "../../../src/bench/plan/replay.ts";
-import { upgraded } from "../../../src/bench/plan/upgrade.ts";
+import { upgraded } from "../../../src/bench/plan/migrations/upgrade.ts";
 import { folderWith } from "../../support/saved.ts";
 
 const adapter = `

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { costNames, loadCosts } from "../../../src/bench/plan/load-costs.ts";
+import { costNames, loadCosts } from "../../../src/bench/plan/draft/load-costs.ts";
 import { notices, saved } from "../../support/saved.ts";
 
 /** Returns the numbers that `pattern` finds in a file's account of its source, which results show to users. */

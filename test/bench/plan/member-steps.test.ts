@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { Fault } from "../../../src/cluster/faults/scenario.ts";
-import { fixedMembersConflict, refuseNoMembers } from "../../../src/bench/plan/member-steps.ts";
-import type { SystemUnderTest } from "../../../src/bench/plan/subject.ts";
+import { fixedMembersConflict, refuseNoMembers } from "../../../src/bench/plan/check/member-steps.ts";
+import type { SystemUnderTest } from "../../../src/bench/plan/draft/system-under-test.ts";
 
 const refusal = (replicas: number, ...faults: readonly Fault[]): string => {
   try {

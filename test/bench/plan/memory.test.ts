@@ -1,8 +1,8 @@
 import { expect, onTestFinished, test, vi } from "vitest";
-import type { RunFlags } from "../../../src/bench/plan/flags.ts";
-import { memoryOf, refuseTooLarge } from "../../../src/bench/plan/memory.ts";
+import type { RunFlags } from "../../../src/bench/plan/state/flags.ts";
+import { memoryOf, refuseTooLarge } from "../../../src/bench/plan/check/memory.ts";
 import { planOf } from "../../../src/bench/plan/plan.ts";
-import { upgraded } from "../../../src/bench/plan/upgrade.ts";
+import { upgraded } from "../../../src/bench/plan/migrations/upgrade.ts";
 import { preloadOf } from "../../../src/hosts/plugins/demand.ts";
 import { flagsOf } from "../../support/flags.ts";
 

@@ -1,6 +1,6 @@
 /** What options imply, and where they are refused or left out. test/laws/effect.simulation.test.ts shows their effects. */
 import { expect, test } from "vitest";
-import { runDefaults, type RunFlags } from "../../../src/bench/plan/flags.ts";
+import { runDefaults, type RunFlags } from "../../../src/bench/plan/state/flags.ts";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import { runsOf, type Plan } from "../../../src/bench/plan/planned.ts";
 import { replayOf } from "../../../src/bench/plan/replay.ts";

@@ -1,10 +1,10 @@
 /** A protocol's timers, its leader and the number of seeds follow from the defaults and from what was stated. */
 import { describe, expect, test } from "vitest";
-import { runDefaults } from "../../../src/bench/plan/flags.ts";
+import { runDefaults } from "../../../src/bench/plan/state/flags.ts";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import { runsOf } from "../../../src/bench/plan/planned.ts";
 import { replayOf } from "../../../src/bench/plan/replay.ts";
-import { upgraded } from "../../../src/bench/plan/upgrade.ts";
+import { upgraded } from "../../../src/bench/plan/migrations/upgrade.ts";
 import { planSweep } from "../../../src/bench/sweep/plan.ts";
 import { planRun } from "../../../src/cli/run/plan.ts";
 import { listPlugins } from "../../../src/hosts/plugins/modules.ts";

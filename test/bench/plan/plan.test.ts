@@ -5,7 +5,7 @@ import { afterAll, describe, expect, it } from "vitest";
 import { UsageError } from "paxbench";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import { runsOf } from "../../../src/bench/plan/planned.ts";
-import type { RunFlags } from "../../../src/bench/plan/flags.ts";
+import type { RunFlags } from "../../../src/bench/plan/state/flags.ts";
 import { replayOf } from "../../../src/bench/plan/replay.ts";
 import { flagsOf } from "../../support/flags.ts";
 import { simulation } from "../../support/kinds.ts";

@@ -1,7 +1,7 @@
 /** Matrices as they are published: with zeros, gaps, repeated measurements, one-way delays and other names. */
 import { describe, expect, test } from "vitest";
 import { planSweep } from "../../../src/bench/sweep/plan.ts";
-import type { RunFlags } from "../../../src/bench/plan/flags.ts";
+import type { RunFlags } from "../../../src/bench/plan/state/flags.ts";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import { runsOf } from "../../../src/bench/plan/planned.ts";
 import { replayOf } from "../../../src/bench/plan/replay.ts";

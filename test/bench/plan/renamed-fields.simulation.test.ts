@@ -7,10 +7,10 @@ import { expect, test } from "vitest";
 import { stringify } from "yaml";
 import { UsageError } from "paxbench";
 import { planSweep } from "../../../src/bench/sweep/plan.ts";
-import { readClusterFile } from "../../../src/bench/plan/cluster-file.ts";
-import { loadCosts } from "../../../src/bench/plan/load-costs.ts";
-import { loadScenario } from "../../../src/bench/plan/scenario.ts";
-import { topologyFor } from "../../../src/bench/plan/topology.ts";
+import { readClusterFile } from "../../../src/bench/plan/cluster/cluster-file.ts";
+import { loadCosts } from "../../../src/bench/plan/draft/load-costs.ts";
+import { loadScenario } from "../../../src/bench/plan/draft/scenario.ts";
+import { topologyFor } from "../../../src/bench/plan/draft/topology.ts";
 import { flagsOf } from "../../support/flags.ts";
 import { saved } from "../../support/saved.ts";
 

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { runDefaults, type RunFlags } from "../../../src/bench/plan/flags.ts";
+import { runDefaults, type RunFlags } from "../../../src/bench/plan/state/flags.ts";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import { layoutOf, runsOf } from "../../../src/bench/plan/planned.ts";
 import { replayOf } from "../../../src/bench/plan/replay.ts";
-import { nodeCountOf, replicaCpuOf, shareConflict } from "../../../src/bench/plan/replica-cpu.ts";
+import { nodeCountOf, replicaCpuOf, shareConflict } from "../../../src/bench/plan/draft/replica-cpu.ts";
 import { onNotice } from "../../../src/sdk/text/notices.ts";
 import { planSweep } from "../../../src/bench/sweep/plan.ts";
 

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { loadScenario, scenarioNames, scenarioSummary } from "../../../src/bench/plan/scenario.ts";
+import { loadScenario, scenarioNames, scenarioSummary } from "../../../src/bench/plan/draft/scenario.ts";
 import { planSweep } from "../../../src/bench/sweep/plan.ts";
 import type { Fault } from "../../../src/cluster/faults/scenario.ts";
 import { flagsOf } from "../../support/flags.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { runDefaults } from "../../../src/bench/plan/flags.ts";
+import { runDefaults } from "../../../src/bench/plan/state/flags.ts";
 import { planOf } from "../../../src/bench/plan/plan.ts";
-import { upgraded } from "../../../src/bench/plan/upgrade.ts";
+import { upgraded } from "../../../src/bench/plan/migrations/upgrade.ts";
 import { planSweep } from "../../../src/bench/sweep/plan.ts";
 import { rank } from "../../../src/extras/studies/rank/rank.ts";
 import { listPlugins } from "../../../src/hosts/plugins/modules.ts";

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import { runsOf } from "../../../src/bench/plan/planned.ts";
 import { replayOf } from "../../../src/bench/plan/replay.ts";
-import { withStatedCosts } from "../../../src/bench/sweep/stored-settings.ts";
+import { withStatedCosts } from "../../../src/bench/plan/migrations/stored-settings.ts";
 import { optionsOf } from "../../../src/bench/run/terms.ts";
 import { flagsOf } from "../../support/flags.ts";
 import { expectUsageError } from "../../support/refusal.ts";

@@ -1,7 +1,7 @@
 /** A value means the same wherever it is typed, and however. */
 import { describe, expect, test } from "vitest";
 import { planSweep, sweepOf } from "../../../src/bench/sweep/plan.ts";
-import { runDefaults, type RunFlags } from "../../../src/bench/plan/flags.ts";
+import { runDefaults, type RunFlags } from "../../../src/bench/plan/state/flags.ts";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import { runsOf } from "../../../src/bench/plan/planned.ts";
 import { replayOf } from "../../../src/bench/plan/replay.ts";

@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import { keysOf } from "../../../src/sdk/core/operation.ts";
 import { rangeOf } from "../../../src/sdk/core/ranges.ts";
 import { planOf } from "../../../src/bench/plan/plan.ts";
-import { cut } from "../../../src/bench/plan/splits.ts";
+import { cut } from "../../../src/bench/plan/draft/splits.ts";
 import { loadWorkload } from "../../../src/hosts/plugins/modules.ts";
 import { flagsOf } from "../../support/flags.ts";
 import { seeds } from "../../support/seeds.ts";

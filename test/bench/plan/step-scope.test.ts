@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { bandsOf } from "../../../src/cluster/faults/bands.ts";
 import { fewestMembers } from "../../../src/cluster/faults/fewest-members.ts";
-import { faultShape } from "../../../src/bench/plan/scenario.ts";
+import { faultShape } from "../../../src/bench/plan/draft/scenario.ts";
 import { faultText } from "../../../src/report/faults.ts";
 
 const sites = ["A", "B", "C"];

@@ -5,7 +5,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest
 import { UsageError } from "paxbench";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import { runsOf } from "../../../src/bench/plan/planned.ts";
-import { runDefaults, type RunFlags } from "../../../src/bench/plan/flags.ts";
+import { runDefaults, type RunFlags } from "../../../src/bench/plan/state/flags.ts";
 import { replayOf } from "../../../src/bench/plan/replay.ts";
 import { planSweep } from "../../../src/bench/sweep/plan.ts";
 import { planRun } from "../../../src/cli/run/plan.ts";

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { second } from "../../../src/sdk/core/ids.ts";
-import { runDefaults } from "../../../src/bench/plan/flags.ts";
+import { runDefaults } from "../../../src/bench/plan/state/flags.ts";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import { listPlugins, loadProtocol } from "../../../src/hosts/plugins/modules.ts";
 import { reactionNote } from "../../../src/bench/analysis/failure-detection.ts";

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { runDefaults } from "../../../src/bench/plan/flags.ts";
+import { runDefaults } from "../../../src/bench/plan/state/flags.ts";
 import { releaseFolders } from "../../../src/bench/run/claims.ts";
 import { SweepFolder } from "../../../src/bench/sweep/folder.ts";
 import { planSweep } from "../../../src/bench/sweep/plan.ts";

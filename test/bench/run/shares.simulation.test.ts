@@ -2,11 +2,11 @@
 // @module-tag simulation
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
-import { runAsLoaded, wordsAsLoaded } from "../../../src/bench/plan/equal-loads.ts";
-import type { RunFlags } from "../../../src/bench/plan/flags.ts";
-import { generatorCounts } from "../../../src/bench/plan/generators.ts";
+import { runAsLoaded, wordsAsLoaded } from "../../../src/bench/plan/migrations/equal-loads.ts";
+import type { RunFlags } from "../../../src/bench/plan/state/flags.ts";
+import { generatorCounts } from "../../../src/bench/plan/check/generators.ts";
 import { planOf } from "../../../src/bench/plan/plan.ts";
-import { siteChoiceOf } from "../../../src/bench/plan/site-choice.ts";
+import { siteChoiceOf } from "../../../src/bench/plan/draft/site-choice.ts";
 import { readResult } from "../../../src/bench/read-result.ts";
 import { answerFieldsOf } from "../../../src/bench/analysis/answer-fields.ts";
 import { compareResults } from "../../../src/bench/analysis/comparison.ts";

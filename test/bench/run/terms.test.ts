@@ -6,10 +6,10 @@ import raft from "../../../protocols/raft/index.ts";
 import { capabilitiesOf } from "../../../src/sdk/core/capabilities.ts";
 import { jobsOf, runExperiment } from "../../../src/bench/run/experiment.ts";
 import { nonDefaultOf } from "../../../src/bench/run/terms.ts";
-import { runDefaults, type RunFlags } from "../../../src/bench/plan/flags.ts";
+import { runDefaults, type RunFlags } from "../../../src/bench/plan/state/flags.ts";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import type { Plan } from "../../../src/bench/plan/planned.ts";
-import { upgraded } from "../../../src/bench/plan/upgrade.ts";
+import { upgraded } from "../../../src/bench/plan/migrations/upgrade.ts";
 import { simulation } from "../../support/kinds.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-terms-"));

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { RunFlags } from "../../../src/bench/plan/flags.ts";
+import type { RunFlags } from "../../../src/bench/plan/state/flags.ts";
 import type { SweepFlags } from "../../../src/bench/sweep/overrides.ts";
 import { planSweep } from "../../../src/bench/sweep/plan.ts";
 import { flagsOf } from "../../support/flags.ts";

@@ -1,7 +1,7 @@
 /** The points of a plan's `longer` keep their rule when a sweep is resumed or refined. */
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { runDefaults } from "../../../src/bench/plan/flags.ts";
+import { runDefaults } from "../../../src/bench/plan/state/flags.ts";
 import { SweepFolder } from "../../../src/bench/sweep/folder.ts";
 import { planSweep } from "../../../src/bench/sweep/plan.ts";
 import { planPoints } from "../../../src/bench/sweep/refine.ts";

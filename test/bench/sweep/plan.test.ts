@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import type { RunFlags } from "../../../src/bench/plan/flags.ts";
+import type { RunFlags } from "../../../src/bench/plan/state/flags.ts";
 import { capacityWarning } from "../../../src/bench/sweep/capacity.ts";
 import { loadPlan, planNames } from "../../../src/bench/sweep/plan-file.ts";
 import { planSweep, sweepJobs } from "../../../src/bench/sweep/plan.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { RunFlags } from "../../../src/bench/plan/flags.ts";
+import type { RunFlags } from "../../../src/bench/plan/state/flags.ts";
 import { planSweep, type SweepPlan } from "../../../src/bench/sweep/plan.ts";
 import { campaignOf, refuseOtherOptions } from "../../../src/bench/sweep/same-runs.ts";
 import { flagsOf } from "../../support/flags.ts";

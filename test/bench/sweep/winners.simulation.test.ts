@@ -1,7 +1,7 @@
 // @module-tag simulation
 /** The built-in plans must name the same winners whatever the settings that should not matter. */
 import { expect, test } from "vitest";
-import type { RunFlags } from "../../../src/bench/plan/flags.ts";
+import type { RunFlags } from "../../../src/bench/plan/state/flags.ts";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import type { Plan } from "../../../src/bench/plan/planned.ts";
 import { leadOf, notable } from "../../../src/bench/analysis/lead.ts";

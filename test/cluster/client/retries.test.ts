@@ -2,7 +2,7 @@
 import { millisecond, second } from "paxbench";
 import { simulateProtocol } from "paxbench/testing";
 import { describe, expect, test } from "vitest";
-import { runDefaults } from "../../../src/bench/plan/flags.ts";
+import { runDefaults } from "../../../src/bench/plan/state/flags.ts";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import { csvOf } from "../../../src/bench/result/result-csv.ts";
 import { Client } from "../../../src/cluster/client/client.ts";

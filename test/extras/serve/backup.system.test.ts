@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, onTestFinished, test } from "vitest";
-import { readCluster } from "../../../src/bench/plan/cluster-file.ts";
+import { readCluster } from "../../../src/bench/plan/cluster/cluster-file.ts";
 import { restoreFile } from "../../../src/extras/serve/backup/commands.ts";
 import { freePorts } from "../../../src/hosts/runtime/processes/ports.ts";
 import { until } from "../../support/cluster.ts";

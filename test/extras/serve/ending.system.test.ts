@@ -5,7 +5,7 @@ import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { readCluster } from "../../../src/bench/plan/cluster-file.ts";
+import { readCluster } from "../../../src/bench/plan/cluster/cluster-file.ts";
 import { Service } from "../../support/service.ts";
 
 const withPausedReplica = async () => {

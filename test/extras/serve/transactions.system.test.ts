@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { createRandom } from "../../../src/sdk/core/random.ts";
-import { readCluster } from "../../../src/bench/plan/cluster-file.ts";
+import { readCluster } from "../../../src/bench/plan/cluster/cluster-file.ts";
 import { loadProtocol } from "../../../src/hosts/plugins/modules.ts";
 import { operationOf, ServiceCoordinator } from "../../../src/extras/serve/gateway/coordinator.ts";
 import { Links } from "../../../src/extras/serve/gateway/links.ts";

@@ -2,7 +2,7 @@
 import { describe, expect, test } from "vitest";
 import { replicaSetOf } from "../../../src/sdk/core/ids.ts";
 import { majorities } from "../../../src/cluster/faults/quorums.ts";
-import { discoveryOf, ownAddressOf } from "../../../src/bench/plan/discovery.ts";
+import { discoveryOf, ownAddressOf } from "../../../src/bench/plan/cluster/discovery.ts";
 import { Detector } from "../../../src/hosts/runtime/discovery/detector.ts";
 import { Entries } from "../../../src/hosts/runtime/discovery/entries.ts";
 import { dueReplacement } from "../../../src/hosts/runtime/discovery/replacement.ts";

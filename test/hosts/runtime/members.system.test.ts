@@ -8,7 +8,7 @@ import raft from "../../../protocols/raft/index.ts";
 import { undecidedIn } from "../../../src/cluster/group/checks.ts";
 import { parseOptions } from "../../../src/sdk/core/option.ts";
 import type { Fault } from "../../../src/cluster/faults/scenario.ts";
-import { readCluster, type ClusterFile } from "../../../src/bench/plan/cluster-file.ts";
+import { readCluster, type ClusterFile } from "../../../src/bench/plan/cluster/cluster-file.ts";
 import type { Report } from "../../../src/hosts/runtime/node/reports.ts";
 import type { ClusterFactory } from "../../../src/hosts/runtime/coordinator/coordinate.ts";
 import type { RunOutcome } from "../../../src/hosts/runtime/coordinator/outcome.ts";

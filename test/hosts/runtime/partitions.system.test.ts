@@ -6,7 +6,7 @@ import { parseOptions, second } from "paxbench";
 import { afterAll, describe, expect, test } from "vitest";
 import { undecidedIn } from "../../../src/cluster/group/checks.ts";
 import checkTask from "../../../src/bench/run/check-task.ts";
-import { readCluster } from "../../../src/bench/plan/cluster-file.ts";
+import { readCluster } from "../../../src/bench/plan/cluster/cluster-file.ts";
 import { loadProtocol, loadWorkload, resolvePlugin } from "../../../src/hosts/plugins/modules.ts";
 import { freePorts } from "../../../src/hosts/runtime/processes/ports.ts";
 import { processes } from "../../../src/hosts/runtime/processes/run.ts";

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
-import { readCluster } from "../../../src/bench/plan/cluster-file.ts";
+import { readCluster } from "../../../src/bench/plan/cluster/cluster-file.ts";
 import type { ClusterFactory } from "../../../src/hosts/runtime/coordinator/coordinate.ts";
 import type { Step } from "../../../src/cluster/faults/scenario.ts";
 import { freePorts } from "../../../src/hosts/runtime/processes/ports.ts";

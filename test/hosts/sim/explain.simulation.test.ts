@@ -2,7 +2,7 @@
 // @module-tag simulation
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import type { RunFlags } from "../../../src/bench/plan/flags.ts";
+import type { RunFlags } from "../../../src/bench/plan/state/flags.ts";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import { theoryOf } from "../../../src/extras/studies/rank/latency.ts";
 import { listPlugins, loadProtocol, loadWorkload } from "../../../src/hosts/plugins/modules.ts";

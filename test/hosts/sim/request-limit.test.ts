@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { conditions, pointKey } from "../../../src/bench/result/conditions.ts";
-import { whileInDoubt } from "../../../src/bench/plan/enough.ts";
+import { whileInDoubt } from "../../../src/bench/plan/draft/enough.ts";
 import { isInDoubt } from "../../../src/bench/run/doubt.ts";
 import { Recorder } from "../../../src/cluster/measure/recorder.ts";
 import { RequestLimit } from "../../../src/hosts/sim/request-limit.ts";

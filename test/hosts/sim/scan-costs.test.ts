@@ -1,7 +1,7 @@
 /** The records of a scan take CPU time where they do in a live run, and a run says so if they are free. */
 import { expect, test } from "vitest";
 import { planOf } from "../../../src/bench/plan/plan.ts";
-import { costNames, loadCosts } from "../../../src/bench/plan/load-costs.ts";
+import { costNames, loadCosts } from "../../../src/bench/plan/draft/load-costs.ts";
 import { flagsOf } from "../../support/flags.ts";
 import { saved } from "../../support/saved.ts";
 import { simulatedResult } from "../../support/simulated-result.ts";

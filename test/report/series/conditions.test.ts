@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { runDefaults } from "../../../src/bench/plan/flags.ts";
+import { runDefaults } from "../../../src/bench/plan/state/flags.ts";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import { throughputMeasure } from "../../../src/report/series/measures.ts";
 import { header } from "../../../src/report/terminal/header.ts";

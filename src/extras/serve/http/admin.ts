@@ -9,7 +9,7 @@ import { excerpt } from "../../../sdk/core/spelling.ts";
 import { hasScope, type Scope } from "../../../cluster/faults/scenario.ts";
 import type { Layout } from "../../../cluster/group/layout.ts";
 import { unnamedSites } from "../../../cluster/network/topology.ts";
-import { faultShape } from "../../../bench/plan/scenario.ts";
+import { faultShape } from "../../../bench/plan/draft/scenario.ts";
 import { didYouMean } from "../../../sdk/text/did-you-mean.ts";
 import type { Controls } from "../controls.ts";
 import type { Changes } from "../gateway/changes.ts";

@@ -1,7 +1,7 @@
 /** Authorizes requests: by their bearer token or, if the service has no tokens, by their host and origin. */
 import { createHash } from "node:crypto";
 import { excerpt } from "../../../sdk/core/spelling.ts";
-import { isLoopback } from "../../../bench/plan/address.ts";
+import { isLoopback } from "../../../bench/plan/cluster/address.ts";
 import { roles, type Listening, type Role } from "../plan/listening.ts";
 import { Refusal } from "../refusal.ts";
 import type { Context } from "./api.ts";

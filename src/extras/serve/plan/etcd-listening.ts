@@ -5,9 +5,9 @@ import { UsageError } from "../../../sdk/core/errors.ts";
 import { mebibyte } from "../../../sdk/core/option.ts";
 import { readText } from "../../../sdk/text/file.ts";
 import type { Address } from "../../../hosts/transport/tcp/endpoint.ts";
-import { isLoopback } from "../../../bench/plan/address.ts";
+import { isLoopback } from "../../../bench/plan/cluster/address.ts";
 import { listenAddressOf, type Listening } from "./listening.ts";
-import { wholeNumber } from "../../../bench/plan/flag-values.ts";
+import { wholeNumber } from "../../../bench/plan/state/flag-values.ts";
 
 export interface EtcdListening extends Address {
   /** These are in PEM. Without `clientCa`, clients need no certificate. It is null without TLS. */

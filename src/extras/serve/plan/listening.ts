@@ -4,7 +4,7 @@ import { UsageError } from "../../../sdk/core/errors.ts";
 import { excerpt, parseList, spelled } from "../../../sdk/core/spelling.ts";
 import { readText, readTyped } from "../../../sdk/text/file.ts";
 import type { Address } from "../../../hosts/transport/tcp/endpoint.ts";
-import { isLoopback, parseAddress } from "../../../bench/plan/address.ts";
+import { isLoopback, parseAddress } from "../../../bench/plan/cluster/address.ts";
 
 /** Each role includes the rights of those before it. */
 export const roles = ["read", "write", "admin"] as const;

@@ -5,11 +5,11 @@
 import { UsageError } from "../../../sdk/core/errors.ts";
 import { evenTopology } from "../../../cluster/network/topology.ts";
 import { costOf, rareCostOf, type RareCosts } from "../../../hosts/sim/costs.ts";
-import { costsOf, type CostFile } from "../../../bench/plan/cost-file.ts";
+import { costsOf, type CostFile } from "../../../bench/plan/draft/cost-file.ts";
 import { planWithoutUnused } from "../../../bench/plan/plan.ts";
 import type { Plan } from "../../../bench/plan/planned.ts";
-import { isSetIn, type RunFlags } from "../../../bench/plan/flags.ts";
-import { harnessName, harnessOptionsIn } from "../../../bench/plan/precedence.ts";
+import { isSetIn, type RunFlags } from "../../../bench/plan/state/flags.ts";
+import { harnessName, harnessOptionsIn } from "../../../bench/plan/state/precedence.ts";
 import type { RunResult } from "../../../bench/result/result.ts";
 import { fitCosts, significant, type Fit, type Fitted, type Sample } from "./fit.ts";
 import { settingName } from "../../../sdk/core/setting.ts";

@@ -5,7 +5,7 @@ import type { RunResult } from "../../../bench/result/result.ts";
 import { jobsOf, runExperiment } from "../../../bench/run/experiment.ts";
 import { RunFailure, type ExperimentHooks, type Job, type JobProgress } from "../../../bench/run/job.ts";
 import { runTogether } from "../../../bench/run/paired.ts";
-import { memoryOf } from "../../../bench/plan/memory.ts";
+import { memoryOf } from "../../../bench/plan/check/memory.ts";
 import { jobsIn, memoryLimit, pairedGroups } from "../../../bench/run/pairing.ts";
 import { WarmClusters } from "../../../bench/run/warm-clusters.ts";
 import { usableMemory } from "../../../hosts/runtime/coordinator/machine.ts";

@@ -3,14 +3,14 @@ import { capabilitiesOf } from "../../../sdk/core/capabilities.ts";
 import { UsageError } from "../../../sdk/core/errors.ts";
 import type { Plan } from "../../../bench/plan/planned.ts";
 import { accepts, loadProtocol } from "../../../hosts/plugins/modules.ts";
-import type { SiteChoice } from "../../../bench/plan/site-choice.ts";
+import type { SiteChoice } from "../../../bench/plan/draft/site-choice.ts";
 import { type Entrant, Estimates, regionsOf } from "./estimates.ts";
 import { fitting } from "./fit.ts";
 import { type Mix, theoryOf } from "./latency.ts";
 import { type Choice, type RankedKind, remainingSites } from "./row.ts";
 import { bestPlacements, countOf, fastestOrder, ordersAt, type Progress, refuseTooMany } from "./search.ts";
 import type { Estimate, Goal } from "./target.ts";
-import { noticeLeftOut, setOf } from "../../../bench/plan/drop.ts";
+import { noticeLeftOut, setOf } from "../../../bench/plan/drop/drop.ts";
 
 export interface Candidate {
   readonly choice: Choice;

@@ -1,8 +1,8 @@
 /** Leaves out the choices that `run` would refuse. Their plans are derived from one, so nothing else checks their leaders. */
 import type { UsageError } from "../../../sdk/core/errors.ts";
 import type { Plan } from "../../../bench/plan/planned.ts";
-import { noticeLeftOut, setOf } from "../../../bench/plan/drop.ts";
-import { timerConflict } from "../../../bench/plan/short-timers.ts";
+import { noticeLeftOut, setOf } from "../../../bench/plan/drop/drop.ts";
+import { timerConflict } from "../../../bench/plan/check/short-timers.ts";
 
 /** The plan of a choice has one protocol. */
 export const refusalOf = async (plan: Plan): Promise<UsageError | null> =>

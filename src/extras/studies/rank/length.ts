@@ -1,6 +1,6 @@
 /** Fits the length of a simulation to its latencies, so that it has enough samples and its cost does not depend on them. */
 import { millisecond } from "../../../sdk/core/ids.ts";
-import { whileInDoubt } from "../../../bench/plan/enough.ts";
+import { whileInDoubt } from "../../../bench/plan/draft/enough.ts";
 import type { Plan } from "../../../bench/plan/planned.ts";
 import { hasSamplingBounds, metricNamed } from "../../../bench/result/metric.ts";
 import type { RunResult } from "../../../bench/result/result.ts";
@@ -8,7 +8,7 @@ import { type Candidate, sitesOf } from "./candidates.ts";
 import { constants } from "./constants.ts";
 import type { Latency } from "./row.ts";
 import type { Goal } from "./target.ts";
-import { harnessName, harnessOptionsIn } from "../../../bench/plan/precedence.ts";
+import { harnessName, harnessOptionsIn } from "../../../bench/plan/state/precedence.ts";
 
 const { rounds, largestRatio, shortestMs, shortestInFailoverMs } = constants;
 

@@ -1,8 +1,8 @@
 /** Lists the placements of a number of replicas among some regions. */
 import { UsageError } from "../../../sdk/core/errors.ts";
 import { notice } from "../../../sdk/text/notices.ts";
-import { someOf } from "../../../bench/plan/distances/measured.ts";
-import type { SiteChoice } from "../../../bench/plan/site-choice.ts";
+import { someOf } from "../../../bench/plan/draft/distances/measured.ts";
+import type { SiteChoice } from "../../../bench/plan/draft/site-choice.ts";
 
 /** Yields each multiset once. Equal regions must be neighbours. */
 function* subsets(regions: readonly string[], size: number): Generator<string[]> {

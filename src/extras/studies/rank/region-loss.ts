@@ -1,5 +1,5 @@
 /** Finds the region whose loss costs a choice the most, by simulating the cluster without each of its regions. */
-import { regionDown } from "../../../bench/plan/regions.ts";
+import { regionDown } from "../../../bench/plan/draft/regions.ts";
 import type { RunResult } from "../../../bench/result/result.ts";
 import { extremesOf } from "../../../bench/result/sampling.ts";
 import { checkThresholds } from "../../../bench/analysis/threshold.ts";

@@ -1,10 +1,10 @@
 /** Searches all placements of the replicas by closed forms, and keeps the best of each protocol. */
 import { setImmediate } from "node:timers/promises";
 import { UsageError } from "../../../sdk/core/errors.ts";
-import type { RunFlags } from "../../../bench/plan/flags.ts";
+import type { RunFlags } from "../../../bench/plan/state/flags.ts";
 import { planOf } from "../../../bench/plan/plan.ts";
 import type { Plan } from "../../../bench/plan/planned.ts";
-import type { SiteChoice } from "../../../bench/plan/site-choice.ts";
+import type { SiteChoice } from "../../../bench/plan/draft/site-choice.ts";
 import { whole } from "../../../report/terminal/table.ts";
 import { constants } from "./constants.ts";
 import { type Entrant, Estimates } from "./estimates.ts";

@@ -1,5 +1,5 @@
 /** Orders the replicas of a placement, for protocols that pass a request from one replica to the next. */
-import type { SiteChoice } from "../../../bench/plan/site-choice.ts";
+import type { SiteChoice } from "../../../bench/plan/draft/site-choice.ts";
 import { constants } from "./constants.ts";
 
 /**

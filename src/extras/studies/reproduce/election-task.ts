@@ -2,7 +2,7 @@
  * Simulates many elections with one setting, as a task in a worker pool. Its input and output cross threads, so they
  * are plain data.
  */
-import { askOf } from "../../../bench/plan/per-protocol.ts";
+import { askOf } from "../../../bench/plan/state/per-protocol.ts";
 import { millisecond, second, type Micros } from "../../../sdk/core/ids.ts";
 import { createRandom } from "../../../sdk/core/random.ts";
 import type { Step } from "../../../cluster/faults/scenario.ts";

@@ -6,9 +6,9 @@ import { basename } from "node:path";
 import { z } from "zod";
 import { didYouMean } from "../../../sdk/text/did-you-mean.ts";
 import { UsageError } from "../../../sdk/core/errors.ts";
-import { builtIn } from "../../../bench/plan/catalog.ts";
+import { builtIn } from "../../../bench/plan/draft/catalog.ts";
 import { fields, numeric, readShaped } from "../../../sdk/text/shaped.ts";
-import type { RunFlags } from "../../../bench/plan/flags.ts";
+import type { RunFlags } from "../../../bench/plan/state/flags.ts";
 import { runFields } from "../../../bench/sweep/plan-file.ts";
 
 const text = z.string({ error: "allowed: a text" }).min(1, { error: "allowed: a text" });

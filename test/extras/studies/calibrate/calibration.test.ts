@@ -12,7 +12,7 @@ import { otherCoresIn, runPoints } from "../../../../src/extras/studies/calibrat
 import { compareRatios } from "../../../../src/extras/studies/calibrate/validation.ts";
 import { ratiosText } from "../../../../src/cli/calibrate/summary.ts";
 import { writeCosts } from "../../../../src/extras/studies/calibrate/write-costs.ts";
-import { loadCosts } from "../../../../src/bench/plan/load-costs.ts";
+import { loadCosts } from "../../../../src/bench/plan/draft/load-costs.ts";
 import { createRandom } from "../../../../src/sdk/core/random.ts";
 import { rareKinds, workKinds, type Work } from "../../../../src/cluster/measure/work.ts";
 import { costOf, noCosts, type Costs } from "../../../../src/hosts/sim/costs.ts";

@@ -1,7 +1,7 @@
 /** Gives `rank` runs whose latency depends on the seed in known ways, and checks that its advice does not. */
 import { expect, test } from "vitest";
-import type { RunFlags } from "../../../../src/bench/plan/flags.ts";
-import { siteChoiceOf } from "../../../../src/bench/plan/site-choice.ts";
+import type { RunFlags } from "../../../../src/bench/plan/state/flags.ts";
+import { siteChoiceOf } from "../../../../src/bench/plan/draft/site-choice.ts";
 import type { RunResult } from "../../../../src/bench/result/result.ts";
 import { checkThresholds, parseThreshold } from "../../../../src/bench/analysis/threshold.ts";
 import type { Job } from "../../../../src/bench/run/job.ts";

@@ -8,7 +8,7 @@ import type { Row } from "../../../../src/extras/studies/rank/row.ts";
 import { candidatesOf } from "../../../../src/extras/studies/rank/candidates.ts";
 import { Goal } from "../../../../src/extras/studies/rank/target.ts";
 import { type Simulate, Simulations } from "../../../../src/extras/studies/rank/simulations.ts";
-import type { RunFlags } from "../../../../src/bench/plan/flags.ts";
+import type { RunFlags } from "../../../../src/bench/plan/state/flags.ts";
 import { planOf } from "../../../../src/bench/plan/plan.ts";
 import type { Plan } from "../../../../src/bench/plan/planned.ts";
 import type { RunResult } from "../../../../src/bench/result/result.ts";

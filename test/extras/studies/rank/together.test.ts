@@ -1,6 +1,6 @@
 /** Gives `rank` runs with known distributions, and checks what it concludes from all seeds together. */
 import { expect, test } from "vitest";
-import { siteChoiceOf } from "../../../../src/bench/plan/site-choice.ts";
+import { siteChoiceOf } from "../../../../src/bench/plan/draft/site-choice.ts";
 import { extremesOf, samplingOf } from "../../../../src/bench/result/sampling.ts";
 import { checkThresholds } from "../../../../src/bench/analysis/threshold.ts";
 import { createHistogram } from "../../../../src/cluster/measure/histograms.ts";

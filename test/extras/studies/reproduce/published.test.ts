@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { UsageError } from "paxbench";
-import { builtIn } from "../../../../src/bench/plan/catalog.ts";
+import { builtIn } from "../../../../src/bench/plan/draft/catalog.ts";
 import { planReproduction, type PlannedReproduction } from "../../../../src/extras/studies/reproduce/plan.ts";
 import { loadPublished, publishedIds } from "../../../../src/extras/studies/reproduce/published.ts";
 import { reproductionOf } from "../../../../src/extras/studies/reproduce/reproduction.ts";

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, onTestFinished, test, vi } from "vitest";
 import { healthy } from "../../../../src/cluster/network/condition.ts";
-import { readCluster } from "../../../../src/bench/plan/cluster-file.ts";
+import { readCluster } from "../../../../src/bench/plan/cluster/cluster-file.ts";
 import type { ClusterListener } from "../../../../src/hosts/runtime/coordinator/cluster.ts";
 import { phase, type Phase } from "../../../../src/hosts/runtime/node/phase.ts";
 import type { NodeRole } from "../../../../src/hosts/runtime/node/runtime.ts";

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { readCluster } from "../../../../src/bench/plan/cluster-file.ts";
+import { readCluster } from "../../../../src/bench/plan/cluster/cluster-file.ts";
 import { loadProtocol } from "../../../../src/hosts/plugins/modules.ts";
 import { fingerprintOf } from "../../../../src/hosts/runtime/processes/config.ts";
 import { journalOwner } from "../../../../src/hosts/runtime/processes/journal-owner.ts";

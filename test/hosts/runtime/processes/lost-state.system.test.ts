@@ -5,7 +5,7 @@ import { cpSync, globSync, readFileSync, renameSync, rmSync, statSync } from "no
 import { basename, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { readCluster } from "../../../../src/bench/plan/cluster-file.ts";
+import { readCluster } from "../../../../src/bench/plan/cluster/cluster-file.ts";
 import { loadProtocol } from "../../../../src/hosts/plugins/modules.ts";
 import { journalOwner } from "../../../../src/hosts/runtime/processes/journal-owner.ts";
 import { readContents } from "../../../../src/hosts/storage/format.ts";

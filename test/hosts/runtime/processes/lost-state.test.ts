@@ -2,7 +2,7 @@
 import { test } from "vitest";
 import { capabilitiesOf } from "../../../../src/sdk/core/capabilities.ts";
 import { UsageError } from "../../../../src/sdk/core/errors.ts";
-import { readCluster } from "../../../../src/bench/plan/cluster-file.ts";
+import { readCluster } from "../../../../src/bench/plan/cluster/cluster-file.ts";
 import { loadProtocol } from "../../../../src/hosts/plugins/modules.ts";
 import { conflictLine } from "../../../../src/hosts/runtime/processes/lost-state.ts";
 import { expectUsageError } from "../../../support/refusal.ts";

@@ -3,7 +3,7 @@ import fs, { chmodSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkS
 import { syncBuiltinESMExports } from "node:module";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { readCluster } from "../../../../src/bench/plan/cluster-file.ts";
+import { readCluster } from "../../../../src/bench/plan/cluster/cluster-file.ts";
 import { UsageError } from "../../../../src/sdk/core/errors.ts";
 import { folderWith, saved } from "../../../support/saved.ts";
 
