@@ -97,7 +97,7 @@ export const cardMbps = { least: 0.1, most: 1_000_000 };
 export const maxOutstanding = 10_000;
 export const maxGenerators = 8;
 
-/** What each of them needs to have an effect is in option-needs.ts. */
+/** What each of them needs to have an effect is in imply/option-needs.ts. */
 export const harnessOptions: Options<HarnessOptions> = {
   batch: wholeNumber(
     1024,
