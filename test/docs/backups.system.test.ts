@@ -11,7 +11,7 @@ import { commandsOf, pageAt } from "./markdown.ts";
 
 const { path, text } = pageAt("docs/clusters.md");
 const section = /^## Backups\n[^]*?(?=^## )/m.exec(text)[0];
-const [save, restore, serveHidden, restoreServed, serveAgain] = commandsOf({ path, text: section }).map((words) =>
+const [save, restore, serveHidden, restoreServed] = commandsOf({ path, text: section }).map((words) =>
   words.slice("npx paxbench".split(" ").length),
 );
 
@@ -79,6 +79,6 @@ test("serve is restored while a client keeps trying to write", async () => {
   const first = await served([...serveHidden.slice(1, -1), hidden, "--replicas", "1", "--spares", "0"], folder);
   expect(await runCommand(restoreServed, folder)).toMatchObject({ code: 0 });
   await first.stop();
-  await served([...serveAgain.slice(1), "--listen", known], folder);
+  await served([.../usual flags and `(.*?)`/.exec(section)[1].split(" "), "--listen", known], folder);
   expect((await former.ask("GET", "/v1/kv/k")).json.value).toBe("before");
 });
