@@ -101,7 +101,7 @@ export function dropRuledOut(sweep: Stated, points: readonly DraftedPoint[]): St
   const values = sweep.droppable.filter(
     ({ key, text, section }) => section === "vary" && unexplained.some(({ texts }) => texts[key] === text),
   );
-  const axis = values.find(({ key }) => keepsAxis(values, key))?.key;
+  const axis = values.find(({ key }) => keepsAxis([...blamed, ...values], key))?.key;
   const all = [...blamed, ...values.filter(({ key }) => key === axis)];
   return without(
     sweep,

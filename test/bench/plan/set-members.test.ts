@@ -46,6 +46,16 @@ test("a sweep has the same members at all points, and is refused if they lack wh
   await expect(sweepOf("leaderless", "f=1,2", { replicas: "3" })).rejects.toThrow(/f=2 needs 5 replicas/);
 });
 
+test("a plan loses the values at which no member can run, and the set those members that cannot run at the others", async () => {
+  const given = { flags: flagsOf("leaderless", {}), typed: new Set(["protocol"]), vary: [], plan: "read-cost" };
+  const { points } = await planSweep(given, ".");
+  expect(points.map(({ varied, plan }) => `${varied["read-by"]} ${namesIn(plan)}`)).toEqual([
+    "log mencius",
+    "quorum mencius",
+    "local mencius",
+  ]);
+});
+
 test("a stored plan that names the set every names all", async () => {
   await expect(planOf(flagsOf("every", {}), ".")).rejects.toThrow(UsageError);
   const plan = await planOf(flagsOf("raft", {}), ".");

@@ -30,7 +30,11 @@ export function dropMembers(
   flags: RunFlags,
   drafts: readonly Draft[],
 ): { readonly flags: RunFlags; readonly unfit: readonly UnfitProtocol[] } {
-  const conflicts = drafts.flatMap((draft) => draft.conflicts).filter((conflict) => isOfMember(conflict, flags));
+  const conflicts = drafts.flatMap((draft) => {
+    const own = draft.conflicts.filter((conflict) => isOfMember(conflict, flags));
+    // A point at which no protocol can run is dropped or refused itself.
+    return draft.plan?.protocols.every(({ name }) => own.some(({ protocol }) => protocol === name)) ? [] : own;
+  });
   const byName = Map.groupBy(conflicts, ({ protocol }) => protocol);
   const plans = drafts.flatMap(({ plan }) => plan ?? []);
   const ownersOf = (key: string): string[] => {
