@@ -82,10 +82,12 @@ async function fateOf(name: string, value: string, { set = [], ...typed }: Parti
   return (await behaviourOf(plan)) === without ? `ignored by ${JSON.stringify(typed)}` : "used";
 }
 
+/** Only a first reply that takes over four timeouts is sure to be repeated. The repeats of many clients would take long to simulate. */
+const timingOut = (command) => ({ ...command, clients: "4", ...(command.topology && { topology: "even-8ms" }) });
+
 test.each(Object.entries(values))("--set %s=%s changes each run that accepts it", async (name, value) => {
   const fates = new Set<string>();
-  // The retries of many clients would overload the cluster, which takes long to simulate.
   for (const command of commands)
-    fates.add(await fateOf(name, value, name === "requestTimeout" ? { ...command, clients: "4" } : command));
+    fates.add(await fateOf(name, value, name === "requestTimeout" ? timingOut(command) : command));
   expect([...fates].filter((fate) => fate !== "refused")).toEqual(["used"]);
 });
