@@ -7,20 +7,33 @@ import { withoutNotices } from "../../sdk/text/notices.ts";
 import { quoted } from "../../sdk/text/shell.ts";
 import { withCause } from "../plan/check/check.ts";
 import { UnfitProtocol, UnusedSetting } from "../plan/check/conflicts.ts";
-import { draftOf } from "../plan/draft/draft.ts";
+import { draftsIn } from "../plan/draft/draft.ts";
 import { runDefaults, UnknownOption } from "../plan/state/flags.ts";
 import type { Implied } from "../plan/imply/imply.ts";
 import type { Plan } from "../plan/planned.ts";
 import { harnessName } from "../plan/state/precedence.ts";
 import { namedProtocols } from "../plan/draft/protocols.ts";
 import { isUnbounded } from "./capacity.ts";
-import { blamedFor, conflictsAt, isSameKey, listOf, type DraftedPoint, type PointConflict } from "./drop.ts";
+import {
+  blamedFor,
+  conflictsAt,
+  draftPoints,
+  isSameKey,
+  listOf,
+  type DraftedPoint,
+  type PointConflict,
+} from "./drop.ts";
 import { experimentKeys, textsIn, type PlanFile } from "./plan-file.ts";
-import { pointsIn, state, variesNothing, type Setting, type Stated } from "./state.ts";
+import { state, variesNothing, type Stated } from "./state.ts";
 import { variedFlags } from "./vary.ts";
 
-/** Throws the first conflict of the points, with what would lift it. */
-export function checkPoints(sweep: Stated, points: readonly DraftedPoint[], implied: readonly Implied[]): void {
+/** Throws the first conflict of the points, with what would lift it. `unimplied` has the points without the implied flags. */
+export function checkPoints(
+  sweep: Stated,
+  points: readonly DraftedPoint[],
+  unimplied: readonly DraftedPoint[],
+  implied: readonly Implied[],
+): void {
   const conflicts = conflictsAt(points);
   // No flag has been implied for a point with an invalid input, so the other conflicts may be due to that.
   const first = conflicts.find(({ point }) => point.plan === undefined) ?? conflicts[0];
@@ -31,7 +44,10 @@ export function checkPoints(sweep: Stated, points: readonly DraftedPoint[], impl
     ({ key, section }) => section === "run" || !refusal.keys.some((each) => isSameKey(each, key)),
   );
   if (dropped.length > 0) refusal.message += ` (the flags rule out the plan's ${listOf(dropped)})`;
-  const remedy = sweep.file !== null && sweep.typedKeys.length > 0 && remedyFor(sweep, sweep.file, first, conflicts);
+  const remedy =
+    sweep.file !== null &&
+    sweep.typedKeys.length > 0 &&
+    remedyFor(sweep, sweep.file, first, conflicts, conflictsAt(unimplied));
   if (remedy) refusal.message += `; ${remedy}`;
   throw refusal;
 }
@@ -44,12 +60,10 @@ export async function checkFile({ file, dropped, command, flags: { protocol } }:
       { flags: { ...runDefaults, protocol, set: [] }, typed: new Set(), vary: [], plan: command.plan },
       cwd,
     );
-    const points: DraftedPoint[] = [];
-    for (const point of pointsIn(alone)) points.push({ ...point, ...(await draftOf(point.flags, cwd)) });
     // A flag that the file leaves open may still be implied.
     const isOpen = (key: string): boolean =>
       ["transport", "durability", "read-by"].includes(key) && !alone.given.has(key);
-    const mistake = conflictsAt(points).find(
+    const mistake = conflictsAt(await draftPoints(alone, draftsIn(cwd))).find(
       (each) => blamedFor({ ...alone, droppable: dropped }, each) !== undefined && !each.conflict.keys.some(isOpen),
     );
     if (mistake !== undefined) throw located(alone, mistake);
@@ -57,17 +71,24 @@ export async function checkFile({ file, dropped, command, flags: { protocol } }:
 }
 
 /** Throws a `UsageError` if the flags have ruled out what the plan's question measures. */
-export function checkQuestion({ file, dropped, typedKeys }: Stated, plans: readonly Plan[]): void {
+export function checkQuestion({ file, axes, dropped, typedKeys }: Stated, plans: readonly Plan[]): void {
   if (file?.asked.question === undefined) return;
-  const refusal = (setting: Setting, why: string): UsageError =>
-    new UsageError(`${file.locationOf(setting.key)}: the flags rule out ${listOf([setting])}, and ${why}`);
-  const clients = dropped.find(({ key }) => withoutOwner(key) === "connections");
-  if (clients)
-    throw refusal(clients, `the plan ${file.name} asks about such clients; change the flags or leave out --plan`);
+  const refusal = (key: string, why: string): UsageError =>
+    new UsageError(
+      `${file.locationOf(key)}: the flags rule out ${listOf(dropped.filter((each) => each.key === key))}, and ${why}`,
+    );
+  // A question compares the values of the first axis and the kinds of read, with the plan's clients and partitions.
+  const compared = axes.filter(({ key }) => key === file.axes[0]?.key || key === "read-by");
+  const lost = dropped.find(({ key, section }) =>
+    section === "vary"
+      ? compared.some((axis) => axis.key === key && axis.texts.length === 1)
+      : withoutOwner(key) === "connections" || (key === "partitions" && !plans.some((plan) => plan.partitioning)),
+  );
+  if (lost) throw refusal(lost.key, `the plan ${file.name} asks about that, ${giveUp(file)}`);
   const share = dropped.find(({ key }) => key === "replica-cpu");
   if (share && !typedKeys.includes("costs") && plans.some(isUnbounded))
     throw refusal(
-      share,
+      share.key,
       `simulated work takes no time, so nothing would limit the replicas of the plan ${file.name}; add --costs, such as --costs measured`,
     );
 }
@@ -77,13 +98,14 @@ function located({ file, typedKeys }: Stated, { point, conflict }: PointConflict
   const [subject = ""] = conflict.keys;
   const isSubject = (key: string): boolean => isSameKey(key, subject);
   const location = typedKeys.some(isSubject) ? undefined : file?.locationOf(keysIn(file).find(isSubject));
-  // A varied key that resembles no option may have been meant as a flag.
-  if (
-    conflict instanceof UnknownOption &&
-    Object.hasOwn(point.texts, subject) &&
-    didYouMean(subject, conflict.known) === ""
-  )
-    conflict.message = `no flag or option ${subject}${didYouMean(subject, ["protocol", ...variedFlags])}; see paxbench sweep --help, or paxbench list options`;
+  if (conflict instanceof UnknownOption && Object.hasOwn(point.texts, subject)) {
+    // A built-in plan has no misspelled key, so the flags have replaced the option's owner.
+    if (location !== undefined && file!.isBuiltIn)
+      conflict.message = `the chosen protocols and workload have no option ${subject}`;
+    // A varied key that resembles no option may have been meant as a flag.
+    else if (didYouMean(subject, conflict.known) === "")
+      conflict.message = `no flag or option ${subject}${didYouMean(subject, ["protocol", ...variedFlags])}; see paxbench sweep --help, or paxbench list options`;
+  }
   const values = Object.entries(point.texts).map(([key, text]) => `${key}=${text}`);
   conflict.message = [location, values.length > 0 && `point ${values.join(" ")}`, conflict.message]
     .filter(Boolean)
@@ -103,18 +125,24 @@ const protocolOf = (conflict: UsageError): string | undefined => {
   return conflict instanceof UnusedSetting ? /^(.+)\./.exec(settingName(conflict.setting))?.[1] : undefined;
 };
 
+/** Returns the advice for flags that cannot go with the plan. */
+const giveUp = ({ isBuiltIn, name }: PlanFile): string =>
+  isBuiltIn
+    ? `so change the flags, or replace --plan with settings from paxbench list ${name}`
+    : "so change the flags or the plan";
+
 /** Says how to get past a conflict with what the plan is about. The conflicts of all points show which of its values would work. */
 function remedyFor(
   sweep: Stated,
   file: PlanFile,
   first: PointConflict,
   conflicts: readonly PointConflict[],
+  unimplied: readonly PointConflict[],
 ): string | undefined {
   const { name, flags, typedKeys, axes } = sweep;
   const { keys } = first.conflict;
   const keeps = (key: string): string =>
     `the plan ${name} keeps its ${["protocol", "scenario"].includes(key) ? `${key}s` : key}`;
-  const giveUp = "so change the flags or leave out --plan";
   const own = experimentKeys.filter((key) => !typedKeys.includes(key) && textsIn(file, key).length > 0);
   const named = own.filter((key) => keys.includes(key));
 
@@ -127,9 +155,12 @@ function remedyFor(
     return `${keeps("protocol")}, unless you give -p ${quoted(specs.join(","))}`;
   }
   for (const { key, texts } of axes.filter((axis) => !typedKeys.includes(axis.key))) {
-    const rest = texts.filter((text) => conflicts.every(({ point }) => point.texts[key] !== text));
+    const valuesWithout = (found: readonly PointConflict[]): string[] =>
+      texts.filter((text) => found.every(({ point }) => point.texts[key] !== text));
+    // A flag that one value implies holds at all points, and may be the only obstacle for the other values.
+    const rest = [conflicts, unimplied].map(valuesWithout).find(({ length }) => length > 0) ?? [];
     const about = keys[0] === "workload" ? "workload" : own.find((each) => each === key);
-    if (rest.length > 0 && about !== undefined)
+    if (rest.length > 0 && rest.length < texts.length && about !== undefined)
       return `${keeps(about)}, unless you give --vary ${quoted(`${key}=${rest.join(",")}`)}`;
   }
   const blamed = blamedFor(sweep, first);
@@ -138,16 +169,16 @@ function remedyFor(
     (key) => key !== blamed?.key && (key !== "protocol" || typedKeys.includes(key)) && !key.includes("."),
   );
   if (blamed?.section === "vary" && (file.isBuiltIn || namesFlag))
-    return `the plan ${name} varies ${blamed.key}, ${giveUp}`;
+    return `the plan ${name} varies ${blamed.key}, ${giveUp(file)}`;
 
   // A protocol's refusal already says which values it allows.
   const key = named.find((each) => each !== "protocol");
   if (key === undefined) return undefined;
   if (key === "workload" || key === "scenario")
-    return `${keeps(key)}, ${keys.some((each) => ["paired", "endpoints"].includes(each)) ? giveUp : `unless you give another --${key}`}`;
+    return `${keeps(key)}, ${keys.some((each) => ["paired", "endpoints"].includes(each)) ? giveUp(file) : `unless you give another --${key}`}`;
   const needsNoDelays =
     keys.includes("connections") || (keys.includes("protocol") && !(first.conflict instanceof UnfitProtocol));
-  if (needsNoDelays) return `${keeps(key)}, ${giveUp}`;
+  if (needsNoDelays) return `${keeps(key)}, ${giveUp(file)}`;
   if (!keys.includes("replicas")) return `${keeps(key)}, unless you give another --topology`;
   const { replicas = "", spares = "0" } = first.point.flags;
   const count = (parseWhole(replicas, 1) ?? NaN) + (parseWhole(spares) ?? NaN);

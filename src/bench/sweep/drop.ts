@@ -10,9 +10,16 @@ import { isOfMember, unusedIn } from "../plan/drop/drop.ts";
 import type { RunFlags } from "../plan/state/flags.ts";
 import type { Implied } from "../plan/imply/imply.ts";
 import { isProtocol } from "../plan/draft/system-under-test.ts";
-import type { Setting, Stated, StatedPoint } from "./state.ts";
+import { pointsIn, type Setting, type Stated, type StatedPoint } from "./state.ts";
 
 export type DraftedPoint = StatedPoint & Draft;
+
+export async function draftPoints(
+  sweep: Stated,
+  draftOf: (flags: RunFlags) => Promise<Draft>,
+): Promise<DraftedPoint[]> {
+  return Array.fromAsync(pointsIn(sweep), async (point) => ({ ...point, ...(await draftOf(point.flags)) }));
+}
 
 export interface PointConflict {
   readonly point: DraftedPoint;

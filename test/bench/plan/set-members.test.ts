@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { runDefaults } from "../../../src/bench/plan/state/flags.ts";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import { upgraded } from "../../../src/bench/plan/migrations/upgrade.ts";
+import { campaignsOf } from "../../../src/cli/fuzz/campaign.ts";
 import { planSweep } from "../../../src/bench/sweep/plan.ts";
 import { rank } from "../../../src/extras/studies/rank/rank.ts";
 import { listPlugins } from "../../../src/hosts/plugins/modules.ts";
@@ -61,6 +62,20 @@ test("a stored plan that names the set every names all", async () => {
   const plan = await planOf(flagsOf("raft", {}), ".");
   const { typed } = await upgraded({ ...plan, typed: { ...plan.typed, protocol: ["Every,abd", "every-one=raft"] } });
   expect(typed.protocol).toEqual(["all,abd", "every-one=raft"]);
+});
+
+test.each([
+  [{ "read-by": "index" }, ["multipaxos", "raft", "omnipaxos"], "epaxos"],
+  [
+    { partitions: "2", "manager-replicas": "2", set: ["raft.phase2Quorum=3"] },
+    ["multipaxos", "omnipaxos", "epaxos"],
+    "raft",
+  ],
+])("fuzz with %j takes %j of the set main, and refuses %s by name", async (typed, present, absent) => {
+  const flags = { workload: "mixed", seed: "1", seeds: "1", mode: "both", timeout: "60s", set: [], ...typed };
+  expect((await campaignsOf({ ...flags, protocol: "main" })).map(({ name }) => name)).toEqual(present);
+  for (const protocol of [absent, `main,${absent}`])
+    await expect(campaignsOf({ ...flags, protocol })).rejects.toThrow(UsageError);
 });
 
 const ranked = async (protocol) => {

@@ -246,11 +246,15 @@ describe("flags never drop what a plan is about", () => {
 
   test.each<[string, Partial<RunFlags>, string]>([
     ["three-zones", { transport: "inproc" }, "varies diskSync"],
-    ["conflict-rate", { workload: "zipf" }, "varies conflict"],
+    ["conflict-rate", { workload: "zipf" }, "paxbench list conflict-rate"],
     ["capacity", { rate: "500" }, "--rate"],
     ["capacity", { transport: "sim" }, "--costs"],
     ["independent-clients", { transport: "inproc" }, "connections=per-client"],
     ["ycsb-partitions", { topology: "even-900ms" }, "electionTimeout"],
+    ["capacity", { workload: "ycsb" }, "have no option valueBytes"],
+    ["partition-scaling", { protocol: ["raft"], set: ["ask=own"] }, "partitions=2,4"],
+    ["cross-group", { protocol: ["raft"], set: ["ask=own"] }, "partitions=4"],
+    ["past-reads", { set: ["generators=2"] }, "read-by=lease,snapshot"],
   ])("%s with %j could not answer its question", simulation, (plan, typed, subject) =>
     expectUsageError(swept(plan, typed), subject),
   );
@@ -292,7 +296,14 @@ describe("flags never drop what a plan is about", () => {
     ["the workload", { workload: "zipf" }, {}, { conflict: "0.3" }, "another --workload"],
     ["one workload", {}, { workload: ["zipf", "conflict"] }, { conflict: "0.3" }, "--vary workload=conflict"],
     ["one scenario", {}, { scenario: ["ring", "leader-deaf"] }, { replicas: "3" }, "--vary scenario=leader-deaf"],
-    ["any scenario", { scenario: "leader-isolated" }, {}, { paired: true }, "--plan"],
+    [
+      "one scenario at given sites",
+      {},
+      { scenario: ["ring", "leader-deaf"] },
+      { sites: "us-east-1,eu-west-1,ap-northeast-1" },
+      "--vary scenario=leader-deaf",
+    ],
+    ["any scenario", { scenario: "leader-isolated" }, {}, { paired: true }, "or the plan"],
   ])("%s", simulation, async (_, run, vary, typed, remedy) => {
     const plan = saved({ transport: "sim", ...run }, { clients: [1], ...vary });
     await expectUsageError(swept(plan, typed), remedy);

@@ -67,16 +67,11 @@ export const partitioningOf = async (
   return { ...running, ...ranges, spread, managers };
 };
 
-const managerConflict = async (url: string, options: object, managers: number, name?: string): Promise<Conflict> => {
+/** Returns a conflict unless the protocol runs with these options on the manager's replicas. */
+export const managerConflict = async (url: string, options: object, managers: number, name?: string) => {
   const protocol = await loadProtocol(url);
   const refusal = refusalOfOptions(protocol, managers, options);
   if (refusal === null) return undefined;
   const message = `--manager-replicas ${managers}: ${refusal.message}`;
   return new UnfitProtocol(name ?? protocol.name, message, ["manager-replicas", ...refusal.keys]);
-};
-
-/** Throws a `UsageError` unless the protocol runs with these options on the manager's replicas. */
-export const requireManager = async (...manager: Parameters<typeof managerConflict>): Promise<void> => {
-  const conflict = await managerConflict(...manager);
-  if (conflict !== undefined) throw conflict;
 };
