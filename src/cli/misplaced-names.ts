@@ -113,7 +113,8 @@ const valuesIn = (argv: readonly string[]): (readonly [flag: string, value: stri
 async function asBuiltInName(flag: string, name: string, flags: Flags): Promise<string | undefined> {
   if (beginsOneOf(name, [...valuesOfFlag(flag, ""), "none"]) || existsSync(name) || isPlugin(flag, name))
     return undefined;
-  const use = useOf(name, flags);
+  // After -p, "every" is more likely another word for "all" than a workload's option.
+  const use = useOf(flag === "protocol" && name === "every" ? "all" : name, flags);
   if (use !== undefined) return use;
   const chooser = flagWithValues([name], flags);
   if (chooser !== undefined) return `${name} is a value of another flag; use --${chooser} ${name}`;

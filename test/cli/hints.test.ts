@@ -81,6 +81,7 @@ test.each([
   ["reproduce failover", "use paxbench sweep --plan failover"],
   ["run -p raft,zipf", "use --workload zipf"],
   ["run -p tcp", "use --transport tcp"],
+  ["run -p every", "use -p all"],
   ["run --sites aws-33", "use --topology aws-33"],
   ["run --workload reads", "use --set reads=VALUE"],
   ["sweep --plan saturate", "see paxbench saturate --help"],

@@ -1,6 +1,7 @@
 import { UsageError } from "paxbench";
 import { expect, test } from "vitest";
-import { planAt } from "../../../src/bench/saturation/saturate.ts";
+import { planOf } from "../../../src/bench/plan/plan.ts";
+import { planAt, unboundedConflict } from "../../../src/bench/saturation/saturate.ts";
 import { rampOf } from "../../../src/bench/saturation/ramp.ts";
 import { brokenBy, clientLimitOf, ruleText } from "../../../src/bench/saturation/rule.ts";
 import { parseThreshold } from "../../../src/bench/analysis/threshold.ts";
@@ -88,6 +89,12 @@ test.each([
 ])("something can saturate in a simulation with %j: %s", async (flags, saturates) => {
   const planned = planAt(flagsOf({ transport: "sim", ...flags }), 1000, import.meta.dirname);
   expect(await planned.then(() => "planned", String)).toMatch(saturates ? /^planned$/ : /nothing saturates/);
+});
+
+test("the refusal of a simulation in which nothing saturates says what has implied the simulator", async () => {
+  const options = { given: new Set(["set"]), conflictOf: unboundedConflict };
+  const planned = planOf(flagsOf({ transport: undefined, set: ["jitter=100"] }), ".", options);
+  await expect(planned).rejects.toThrow(/nothing saturates.*--set jitter=100 needs --transport sim/);
 });
 
 test("a failed step that latency limited is no saturation", () => {
