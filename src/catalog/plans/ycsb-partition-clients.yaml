@@ -11,7 +11,8 @@ run:
   spread: true
   workload: ycsb
   duration: 250ms
-  warmup: 250ms
+  # The clients start within 100 ms, and a request takes less than 30 ms.
+  warmup: 150ms
   set: { mix: a }
 vary:
   clients: [1, 2, 5, 10, 15, 20, 25, 30]

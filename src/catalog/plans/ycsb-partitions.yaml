@@ -12,7 +12,8 @@ run:
   workload: ycsb
   clients: 30
   duration: 250ms
-  warmup: 250ms
+  # The clients start within 100 ms, and a request takes less than 30 ms.
+  warmup: 150ms
 vary:
   partitions: [1, 3, 5]
   replicas: [1, 3, 5]
