@@ -3,6 +3,7 @@ import { hadAccident } from "./accidents.ts";
 import { isGeneratorLimited } from "./caveats.ts";
 import { waitedFor } from "./cpu-pressure.ts";
 import { type FaultDoubt, faultDoubtBetween, hadElection } from "./elections.ts";
+import { harnessOptionOf } from "../result/harness-option.ts";
 import { median, type Ratio, unpairedRatio } from "../result/interval.ts";
 import { isBehind, keptUp } from "./limit.ts";
 import {
@@ -43,6 +44,7 @@ export type Reason =
   | "unmeasured"
   | "pipes"
   | "offered"
+  | "timeouts"
   | "outage";
 
 export type Lead = (
@@ -201,6 +203,7 @@ const reasonsAgainstVerdict: readonly ((evidence: Evidence) => Reason | false | 
   ({ better, worse }) => better.flaw === null && flawBeside(better, [worse]),
   ({ faultDoubt }) => faultDoubt,
   ({ measure, runs }) => measure.name.endsWith("mean") && runs.some(hadElection) && "outage",
+  ({ byValue: [, high] }) => includesTimeout(high) && "timeouts",
   ({ isPaired, byValue }) =>
     !isPaired && byValue.some(({ isNoisy, runs }) => isNoisy && runs.length === 1) && "singleRun",
   // A flaw of the worse series, or a handicap of the better one, only makes a lead that is shown more certain.
@@ -217,6 +220,12 @@ const reasonsAgainstVerdict: readonly ((evidence: Evidence) => Reason | false | 
   ({ isLevel, difference, runs }) => !isLevel && difference < slowCoreError && runs.some(hadSlowCores) && "slowCores",
   ({ isLevel, modelDoubt }) => !isLevel && modelDoubt === "costs" && "costs",
 ];
+
+/** A latency that reaches the clients' timeout, in a run in which they timed out, measures that timeout. The wait has its own rule. */
+const includesTimeout = ({ measure, runs, values }: Sample): boolean =>
+  measure.unit === "ms" &&
+  !isStall(measure) &&
+  runs.some((run) => (run.timeouts ?? 0) > 0 && median(values) >= Number(harnessOptionOf(run, "requestTimeout")));
 
 const showsLead = ({ isShown, isLevel }: Evidence): boolean => isShown && !isLevel;
 

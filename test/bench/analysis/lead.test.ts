@@ -151,3 +151,22 @@ test.each([
   }));
   expect(doubtsAboutKnees([{ runs, knees }])).toEqual(doubts.map((text) => expect.stringContaining(text)));
 });
+
+test.each([
+  [0, 2500, "ahead"],
+  [1, 1900, "ahead"],
+  [1, 2500, "timeouts"],
+])("with %i timeouts of 2 s, a latency of 1,000 against %i ms is %s", (timeouts, other, verdict) => {
+  const [a, b] = [1000, other].map((mean, id) => {
+    const { latencyMs, options, ...rest } = run(id);
+    const own = { ...rest, timeouts, options: { ...options, requestTimeout: 2000 } };
+    const runs = [0, 1, 2].map((seed) => ({
+      ...own,
+      seed,
+      latencyMs: { ...latencyMs, response: { ...latencyMs.response, mean } },
+    }));
+    return sampleOf(metricNamed("response.mean"), runs);
+  });
+  const { kind, reason } = leadOf(a, b);
+  expect(reason ?? kind).toBe(verdict);
+});

@@ -33,7 +33,6 @@ test.each([
   ["raft", undefined],
   ["raft", "none"],
   ["raft", "down@2"],
-  ["chain", undefined],
 ])(
   "the clients of %s do not repeat requests that wait for a CPU, with the scenario %s",
   slow,
@@ -43,20 +42,35 @@ test.each([
     const patient = await overloaded(protocol, { ...flags, set: ["requestTimeout=600000"] });
     expect(usual.latencyMs.response.p99).toBeGreaterThan(2000);
     expect(usual.latencyMs).toEqual(patient.latencyMs);
-    if (protocol === "chain") return; // It replaces its busy head, which makes clients repeat their requests.
     expect(usual.warnings.map(({ rule }) => rule)).not.toContain("timeouts");
   },
 );
 
+// This is an exception to the law Patience: the chain answers one request quickly, and all others in a wave that takes ten seconds.
+test(
+  "clients repeat requests whose replies are over four times as slow as any before, and the run says so",
+  slow,
+  async () => {
+    const { timeouts, warnings } = await overloaded("chain", {
+      costs: "chain-osdi04",
+      rate: undefined,
+      clients: "60",
+      duration: "10s",
+    });
+    expect(timeouts).toBeGreaterThan(0);
+    expect(warnings.map(({ rule }) => rule)).toContain("timeouts");
+  },
+);
+
 test("replicas that never work off their queues leave the checks undecided", slow, async () => {
-  const result = await overloaded("raft", { ...replacement, duration: "40s" });
+  const result = await overloaded("raft", { ...replacement, rate: "300", duration: "100s", set: ["outstanding=4000"] });
   expect(result.violations).toEqual([]);
   expect(skipOf(result, "converged")?.why).toBe("a replica was still at work");
   expect(skipOf(result, "liveness")?.why).toBe("the cluster was overloaded");
 });
 
 test("so do requests and moves that an overload has held up", { ...slow, ...wide }, async () => {
-  const result = await overloaded("epaxos", moves);
+  const result = await overloaded("epaxos", { ...moves, rate: "8000" });
   expect(result.violations).toEqual([]);
   expect(skipOf(result, "liveness")?.why).toBe("the cluster was overloaded");
 });
