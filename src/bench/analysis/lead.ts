@@ -176,7 +176,7 @@ function handicapOf({ runs }: Sample): Reason | null {
   return all.includes(null) ? null : (all[0] ?? null);
 }
 
-/** What two series show of one metric, before any reason rules a verdict out. */
+/** This is what two series show of one metric, before any reason rules a verdict out. */
 interface Evidence {
   readonly measure: Metric;
   readonly better: Sample;

@@ -43,8 +43,9 @@ const copied = <T>(value: T): T => JSON.parse(JSON.stringify(value)) as T;
 describe("time decides", () => {
   test("slow replies lengthen the clients' timeout, although no case has CPU costs", simulation, async () => {
     const subject = await subjectOf("raft");
-    const { mock, mockRestore } = vi.spyOn(AdaptiveTimeout.prototype, "remaining");
-    onTestFinished(mockRestore);
+    const spy = vi.spyOn(AdaptiveTimeout.prototype, "remaining");
+    onTestFinished(() => spy.mockRestore());
+    const { mock } = spy;
     // Before the first reply, the timeout is always 8 s.
     const isLengthened = ({ value }, call) => value > 0 && value + mock.calls[call][0] !== 8_000_000;
     const reaches = (seed) => (runCase(subject, caseOf(seed, {}), {}), mock.results.some(isLengthened));

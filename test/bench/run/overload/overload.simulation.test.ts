@@ -46,7 +46,7 @@ test.each([
   },
 );
 
-// This is an exception to the law Patience: the chain answers one request quickly, and all others in a wave that takes ten seconds.
+// src/DESIGN.md lists this exception. The chain answers one request quickly, and all others in a wave that takes ten seconds.
 test(
   "clients repeat requests whose replies are over four times as slow as any before, and the run says so",
   slow,
