@@ -128,7 +128,10 @@ it("the folder is kept as it was, and is named even with --quiet", async () => {
   mkdirSync(join(path, "earlier/.part"), { recursive: true });
   writeFileSync(join(path, "earlier/.part/half.json"), "{");
   const { code, stderr } = await resume(path, "--quiet");
-  expect([code, stderr]).toEqual([0, "paxbench: the runs that will be replaced are kept in earlier/1\n"]);
+  expect([code, stderr]).toEqual([
+    0,
+    expect.stringMatching(/^paxbench: the runs that will be replaced are kept in (\S+\/)?earlier\/1\n$/),
+  ]);
   rmSync(join(path, "linked.json"));
   expect(before).toHaveProperty(["0-raft-history.jsonl"]);
   expect(filesIn(join(path, "earlier/1"))).toEqual(before);

@@ -60,7 +60,7 @@ export const restoredService = async (root: string, data: string) => {
       "core/bytes",
       "core/random",
       "engine/engine",
-      "plan/cluster-file",
+      "plan/**/cluster-file",
       "plugins/modules",
       "runtime/processes/journal-owner",
       "storage/format",
