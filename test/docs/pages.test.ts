@@ -13,6 +13,7 @@ import { loadCosts } from "../../src/bench/plan/draft/load-costs.ts";
 import { loadScenario } from "../../src/bench/plan/draft/scenario.ts";
 import { listPlugins, loadProtocol, loadWorkload, resolvePlugin } from "../../src/hosts/plugins/modules.ts";
 import { metrics } from "../../src/bench/result/metric.ts";
+import { capabilitiesOf } from "../../src/sdk/core/capabilities.ts";
 import { pictures } from "../studies/pictures.ts";
 import { codeBlocks } from "../support/code-blocks.ts";
 import packageJson from "../../package.json" with { type: "json" };
@@ -133,6 +134,17 @@ it("test/studies/refresh.ts draws every picture, and some page shows it", () => 
 it("docs/examples/synod.ts is the protocol of the tutorial", () => {
   const blocks = codeBlocks("guides/write-a-protocol.md").filter(({ file }) => file === "synod.ts");
   expect(pageAt("docs/examples/synod.ts").text).toBe(blocks.map(({ text }) => text).join("\n"));
+});
+
+it("the README counts the built-in protocols, and the manual names those whose clients send to all", async () => {
+  const names = listPlugins("protocol");
+  const [, others] = /EPaxos and \[(\w+) others\]/.exec(pageAt("README.md").text)!;
+  expect(["eight", "nine", "ten", "eleven", "twelve"].indexOf(others!) + 8).toBe(names.length - 4);
+
+  const protocols = await Promise.all(names.map((name) => loadProtocol(resolvePlugin("protocol", name, "."))));
+  const multicasting = protocols.filter((protocol) => capabilitiesOf(protocol).multicast).map(({ title }) => title);
+  const [, named] = /The clients of (.*) send to all replicas/.exec(pageAt("docs/results.md").text)!;
+  expect(named!.split(/, | and /).toSorted()).toEqual(multicasting.toSorted());
 });
 
 describe("the checks notice", () => {
