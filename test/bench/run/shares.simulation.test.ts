@@ -85,7 +85,7 @@ test("the latency that is averaged over sites is weighted by the shares, also in
   expect(answerFieldsOf(run).siteMean.mean).toBeCloseTo(expected, 2);
   expect(measuredIn(run, ["VA", "JP"])!.mean).toBeCloseTo(expected, 2);
   expect(theoryOf(plan, await loadProtocol(plan.protocols[0]!.url)).mean).toBeCloseTo(expected, 0);
-  expect(header([run])).toMatch(/1 client per share[^]*clients at VA \(3 shares\), JP \(1 share\)/);
+  expect(header([run])).toMatch(/1 client per share, 4 clients in total[^]*clients at VA \(3 shares\), JP \(1 share\)/);
   const rows = csvOf([run], []).trim().split("\n");
   const column = rows[0]!.trim().split(",").toReversed().indexOf("shares");
   expect(
@@ -168,3 +168,22 @@ test("a stored command keeps its repetitions only if they were shares", async ()
   const equal = await planFor({ topology: `${aws}@VA+JP` });
   expect([plan, equal].map((stored) => wordsAsLoaded(words, () => [stored])[2])).toEqual([skewed, `${aws}@VA+JP`]);
 });
+
+test("the header has the number of all clients, which grows with the shares", async () => {
+  const halves = await simulated({ topology: `${aws}@VA+JP`, clients: "3" });
+  const doubled = await simulated({ topology: `${aws}@VA+VA+JP+JP`, clients: "3" });
+  expect(doubled.sites.map(({ clients }) => clients)).toEqual([0, 6, 0, 0, 6]);
+  expect(header([doubled])).toContain("3 clients per share, 12 clients in total");
+  expect(header([halves, doubled])).toContain("6 or 12 clients in total");
+});
+
+test.each([
+  ...["A*12+B", "A:75+B:25", "A=3", "Ax3"].map((ratio) => [ratio, () => ({ topology: `even-40ms@${ratio}` })]),
+  ["A*2 in --sites", () => ({ topology: "even-40ms", sites: "A,B,C@A*2" })],
+  ...[["A*3"], [{ A: 3 }], { A: 3 }].map((clients) => [
+    JSON.stringify(clients),
+    () => ({ topology: file({ clients }) }),
+  ]),
+])("the refusal of %s says how to give a site more shares", (_, flags) =>
+  expect(planFor(flags())).rejects.toThrow(/allowed: .*repeat it once for each share$/),
+);

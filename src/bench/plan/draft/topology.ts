@@ -8,7 +8,7 @@ import { evenTopology, type Topology } from "../../../cluster/network/topology.t
 import { builtIn, evenRttOf, fileOf } from "./catalog.ts";
 import { noHints, type Hints } from "./distances/hints.ts";
 import { someOf } from "./distances/measured.ts";
-import { matrixOf, readTopology, type TopologyFile } from "./distances/topology-file.ts";
+import { matrixOf, moreShares, readTopology, type TopologyFile } from "./distances/topology-file.ts";
 import { lan } from "../state/flags.ts";
 import { sitesOf } from "./regions.ts";
 import { replicaNamed } from "./replica-name.ts";
@@ -87,7 +87,9 @@ const withClientsAt = (named: string, topology: TopologyFile, flag: string): Top
   const clients = siteList(named, sites).map((text) => {
     const site = replicaNamed(text, sites);
     if (site !== undefined) return sites[site]!;
-    throw new UsageError(`${flag}: no site "${text}"${similarSite(text, sites)}; allowed: ${someOf(sites, 30)}`);
+    throw new UsageError(
+      `${flag}: no site "${text}"${similarSite(text, sites)}; allowed: ${someOf(sites, 30)}; ${moreShares}`,
+    );
   });
   return { ...topology, name: `${name}@${named}`, clients };
 };

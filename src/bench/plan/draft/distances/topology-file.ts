@@ -23,13 +23,19 @@ const matrix = z.array(z.array(z.unknown())).optional();
 const bandwidth = numeric(z.number());
 const names = z.array(z.string()).min(1);
 
+/** Users write a ratio in many ways, such as A*3 or A:75, so every refusal of the clients' sites says which way works. */
+export const moreShares = "to give a site more load, repeat it once for each share";
+
 const ownFields = {
   name: nameField.optional(),
   source: z.string().optional(),
   cloudRegions: z.array(z.string()).optional(),
   sites: names,
   replicas: names.optional(),
-  clients: names.optional(),
+  clients: z
+    .array(z.string(`allowed: a site; ${moreShares}`), `allowed: a list of sites; ${moreShares}`)
+    .min(1)
+    .optional(),
   rttMs: matrix,
   rttUs: matrix,
   oneWayMs: matrix,
@@ -139,7 +145,8 @@ const readOwn = (path: string, document: Document, hints: Hints): TopologyFile =
   const { sites } = measured;
   for (const field of ["replicas", "clients"] as const) {
     file[field]?.forEach((typed, index, all) => {
-      const site = spelled(typed, sites) ?? refuse([field, index], `no site ${typed}; allowed: ${sites.join(", ")}`);
+      const allowed = `${sites.join(", ")}${field === "clients" ? `; ${moreShares}` : ""}`;
+      const site = spelled(typed, sites) ?? refuse([field, index], `no site ${typed}; allowed: ${allowed}`);
       all[index] = site;
       if (field === "replicas" && all.indexOf(site) < index) refuse([field, index], `site ${site} is given twice`);
     });
