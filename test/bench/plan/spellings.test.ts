@@ -112,6 +112,25 @@ describe("YCSB's properties", () => {
     expect([workload.options["zipfianconstant"], workload.passedOver]).toEqual([exponent, undefined]);
   });
 
+  test("the sizes of the ports in C++ apply, unless their distribution is unknown", async () => {
+    const { workload } = await ycsb(`file=${saved("field_len_dist=zipfian")}`);
+    expect([workload.options["fieldlengthdistribution"], workload.passedOver]).toEqual(["zipfian", undefined]);
+    await expect(ycsb(`file=${saved("field_len_dist=pareto")}`)).rejects.toThrow(/field_len_dist=pareto: allowed/);
+  });
+
+  test.each(["The load of our shop", "[load]"])("--workload takes a file that begins with %s", async (title) => {
+    const { workload } = await plan({ workload: saved(`${title}\nrecordcount=500`) });
+    expect(workload.options["records"]).toBe(500);
+  });
+
+  test.each([
+    ["an empty file", ""],
+    ["a trace", "op,key\nget,cart:1\n"],
+    ["a trace of 11 MB", "get,cart:1\n".repeat(1e6)],
+  ])("--workload with %s names the flags for a trace", (_, content) =>
+    expect(plan({ workload: saved(content) })).rejects.toThrow("--workload trace --set file=FILE"),
+  );
+
   test.each(["zipfianconstant", "zipfian_const"])("%s can be varied, and is in the replay", async (name) => {
     const given = { flags: { ...flags, workload: "ycsb" }, typed: new Set(["workload"]), vary: [`${name}=0.5,1.2`] };
     const plans = (await planSweep(given, ".")).points.map(({ plan }) => plan);

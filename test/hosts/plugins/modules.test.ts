@@ -72,6 +72,9 @@ describe("loading", () => {
     ["throws.js", /^cannot load workload .*throws\.js: TypeError: first line$/],
     ["throws-text.js", /^cannot load workload .*throws-text\.js: just text$/],
     ["missing-import.js", /^cannot load workload .*missing-import\.js: Error: Cannot find module .*gone\.js/],
+    ["data.csv", /data\.csv: it is not a module; allowed: a \.ts or \.js file$/],
+    ["data.json", /data\.json: it is not a module; allowed: a \.ts or \.js file$/],
+    ["imports-data.js", /imports-data\.js: .*data\.csv/],
     ["no-default.js", /no-default\.js has no default export; the module must export its workload as the default$/],
     ["number.js", /^the default export of .*number\.js is not a valid workload: "name" has to be a line of text$/],
     [

@@ -50,6 +50,9 @@ const files: Readonly<Record<string, string>> = {
   "throws-text.js": "throw 'just text';",
   "missing-import.js": "import './gone.js'; export default 1;",
   "no-default.js": "export const a = 1;",
+  "data.csv": "a,b",
+  "data.json": "{}",
+  "imports-data.js": "import './data.csv';",
   "node.py": "print(1)",
   "constant-f.js": `import primary from "${new URL("../runtime/fixtures/primary.ts", import.meta.url).href}";
     export default { ...primary, byzantineFaults: 1 };`,

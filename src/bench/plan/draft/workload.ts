@@ -3,13 +3,19 @@ import { existsSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { didYouMean } from "../../../sdk/text/did-you-mean.ts";
 import { UsageError } from "../../../sdk/core/errors.ts";
+import { inputLimits } from "../../../sdk/core/limits.ts";
 import { distinct } from "../../../sdk/core/lists.ts";
 import { allowedInsteadOf, type Option, type OptionValue } from "../../../sdk/core/option.ts";
 import { excerpt, folded, onOneLine } from "../../../sdk/core/spelling.ts";
 import type { Properties, Workload } from "../../../sdk/core/workload.ts";
-import { builtInPlugin, listPlugins, loadWorkload, resolvePlugin } from "../../../hosts/plugins/modules.ts";
+import {
+  builtInPlugin,
+  hasModuleName,
+  listPlugins,
+  loadWorkload,
+  resolvePlugin,
+} from "../../../hosts/plugins/modules.ts";
 import { checkWorkload, fileDigests, withPaths } from "../../../hosts/plugins/option-files.ts";
-import { readTyped } from "../../../sdk/text/file.ts";
 import { notice } from "../../../sdk/text/notices.ts";
 import type { Property } from "../../../sdk/text/properties.ts";
 import { UnusedSetting, type Conflict } from "../check/conflicts.ts";
@@ -62,14 +68,7 @@ const titlesOf = ({ titles }: Workload, options: PluginUse["options"]): Pick<Plu
   return own.length === 0 ? {} : { titles: Object.fromEntries(own) };
 };
 
-/** A properties file is recognized by an assignment on its first line that is not a comment. */
-const isPropertiesFile = (path: string): boolean => {
-  if (/\.[cm]?[jt]s$/.test(path) || !existsSync(path) || !statSync(path).isFile()) return false;
-  const first = readTyped(path)
-    .split("\n")
-    .find((line) => /^\s*[^\s#!/]/.test(line));
-  return /^\s*[\w.]+\s*[=:]/.test(first ?? "");
-};
+const isPropertiesFile = (path: string): boolean => !hasModuleName(path) && existsSync(path) && statSync(path).isFile();
 
 /** Returns the URL of the built-in workload that takes properties. */
 const readerOfProperties = async (): Promise<string> => {
@@ -89,9 +88,13 @@ const withProperties = async (
   const isKnown = (property: Property): boolean => known.includes(keyOf(property, properties));
   const typed = [...settings].map(([name, text]) => ({ name, text, location: "--set" })).filter(isKnown);
   if (typed.length === 0 && file === undefined) return use;
-  const filed = file === undefined ? [] : (await import("../../../sdk/text/properties.ts")).readProperties(file);
+  // A file without properties is most likely a trace, and so is one that is too large to be read.
+  const isRead = file !== undefined && !(existsSync(file) && statSync(file).size > inputLimits.settings);
+  const filed = isRead ? (await import("../../../sdk/text/properties.ts")).readProperties(file) : [];
   if (file !== undefined && !filed.some(isKnown))
-    throw new UsageError(`${file}: has no property of ${use.name}; allowed: lines name=value, of ${known.join(", ")}`);
+    throw new UsageError(
+      `${file}: ${isRead ? "has no property" : "is too large for the properties"} of ${use.name}; a trace needs --workload trace --set file=FILE; allowed: lines name=value, of ${known.join(", ")}`,
+    );
   const unknown = filed.filter((property) => !isKnown(property)).map(({ name }) => name);
   const named = unknown.slice(0, 20).map((name) => excerpt(name) + didYouMean(name, known));
   if (named.length > 0)
