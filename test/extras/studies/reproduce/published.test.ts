@@ -5,6 +5,7 @@ import { builtIn } from "../../../../src/bench/plan/draft/catalog.ts";
 import { planReproduction, type PlannedReproduction } from "../../../../src/extras/studies/reproduce/plan.ts";
 import { loadPublished, publishedIds } from "../../../../src/extras/studies/reproduce/published.ts";
 import { reproductionOf } from "../../../../src/extras/studies/reproduce/reproduction.ts";
+import { listPlugins } from "../../../../src/hosts/plugins/modules.ts";
 import { simulation } from "../../../support/kinds.ts";
 
 const planned = (...ids: string[]): Promise<PlannedReproduction> => planReproduction(ids.map(loadPublished), 1, ".");
@@ -32,6 +33,13 @@ describe("every published figure", () => {
     expect(publishedIds().filter((id) => !page.includes(`\`${id}\``))).toEqual([]);
   });
 
+  it("calls no built-in protocol unimplemented", () => {
+    const clauses = publishedIds().flatMap((id) => loadPublished(id).differs.flatMap((text) => text.split(/;|, and /)));
+    const words = clauses.filter((text) => text.includes("not implemented")).flatMap((text) => text.split(/\W+/));
+    expect(words).toContain("Zab");
+    expect(words.filter((word) => listPlugins("protocol").includes(word.toLowerCase()))).toEqual([]);
+  });
+
   it("is refused under another name, with those that there are", () => {
     expect(() => loadPublished("fig0")).toThrow(
       new UsageError(`no published figure fig0: allowed: ${[...builtIn("published").keys()].join(", ")}, all`),
@@ -53,8 +61,8 @@ const only = (points: readonly { theory: number }[] | undefined) => points!.map(
 
 describe("closed forms, computed before and apart from this code", () => {
   it("SwiftPaxos, 13 regions", async () => {
-    const { Paxos, "EPaxos, no conflicts": epaxos } = await theories("swiftpaxos-fig7a");
-    expect([only(Paxos), only(epaxos)]).toEqual([[237], [197]]);
+    const { Paxos, "EPaxos, no conflicts": epaxos, "CURP, no conflicts": curp } = await theories("swiftpaxos-fig7a");
+    expect([only(Paxos), only(epaxos), only(curp)]).toEqual([[237], [197], [205]]);
   });
 
   it("SwiftPaxos itself, and Tempo", async () => {
