@@ -1,5 +1,5 @@
 name: constrained
-summary: "the leader loses one follower at 1 s and all at 1.5 s; the rest reach only that one, whose log is behind"
+summary: "at 1.5 s all links are cut, except those of three followers to a fourth, which lost the leader at 1 s"
 needs: { replicas: 5 }
 # Times count from the end of the warm-up.
 # The half second is half of an election timeout: time for the log to fall behind, too short for a new leader.

@@ -1,5 +1,5 @@
 name: ring
-summary: "from 1 s on, each of five replicas reaches only its two neighbours, so each sees a different majority"
+summary: "from 1 s on, five replicas form a ring, so each sees a different majority; any other replicas are cut off"
 needs: { replicas: 5 }
 # Times count from the end of the warm-up.
 steps:

@@ -1,7 +1,8 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
+import { builtIn } from "../../../src/bench/plan/draft/catalog.ts";
 import { loadScenario, scenarioNames, scenarioSummary } from "../../../src/bench/plan/draft/scenario.ts";
 import { planSweep } from "../../../src/bench/sweep/plan.ts";
 import type { Fault } from "../../../src/cluster/faults/scenario.ts";
@@ -183,4 +184,10 @@ test("a sweep can put runs without faults beside a scenario, and they measure th
   const [none, isolated] = await Promise.all(points.map(({ plan }) => simulatedResult(plan)));
   expect(none).toMatchObject({ scenario: "none", faults: { events: [] }, longestWaitMs: expect.closeTo(40, 0) });
   expect(isolated.longestWaitMs).toBeGreaterThan(1000);
+});
+
+test("a scenario that keeps only some links says that the other replicas are cut off", () => {
+  const names = [...builtIn("scenarios")].filter(([, file]) => readFileSync(file, "utf8").includes("only:"));
+  expect(names.map(([name]) => name)).toContain("chained");
+  for (const [name] of names) expect(scenarioSummary(name)).toMatch(/other.* are cut off|all links are cut, except/);
 });
