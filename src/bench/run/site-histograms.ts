@@ -50,6 +50,7 @@ export const siteCurvesOf = (run: RunResult, text: string): Omit<LatencyCurve, "
   return [{ kind: "sites", ...mixedCurveOf(parts) }];
 };
 
+/** The library's encoder writes an index offset of 1 and a scale of almost 0, which HdrHistogram for Rust refuses. */
 const encoded = (histogram: Histogram): string => {
   const counts = new Writer();
   for (const count of runLengthsOf(histogram)) counts.uint(count < 0 ? -2 * count - 1 : 2 * count); // ZigZag
@@ -67,6 +68,7 @@ const encoded = (histogram: Histogram): string => {
   return Buffer.concat([front, deflated]).toString("base64");
 };
 
+/** The library's decoder has no limit on the size of what it inflates. */
 const decoded = (base64: string): Buckets | null => {
   try {
     const plain = inflateSync(Buffer.from(base64, "base64").subarray(8), { maxOutputLength: maxBytes });

@@ -1,3 +1,4 @@
+import { inflateSync } from "node:zlib";
 import { HistogramLogReader } from "hdr-histogram-js";
 import { expect, test } from "vitest";
 import { siteCurvesOf, siteLogOf } from "../../../src/bench/run/site-histograms.ts";
@@ -45,6 +46,11 @@ test("HdrHistogram's own reader gets every site's histogram back", () => {
     expect(summarize(read)).toEqual(summarize(histogram));
   }
   expect(reader.nextIntervalHistogram()).toBeNull();
+});
+
+test("the header has no index offset and a scale of 1, without which HdrHistogram for Rust refuses it", () => {
+  const plain = inflateSync(Buffer.from(/HISTF.*/.exec(text)[0], "base64").subarray(8));
+  expect([plain.readUInt32BE(8), plain.readDoubleBE(32)]).toEqual([0, 1]);
 });
 
 test("sites count equally, however many requests they had, and the curve ends before the slowest ten", () => {
