@@ -38,6 +38,7 @@ export type Reason =
   | FaultDoubt
   | "accident"
   | "singleRun"
+  | "levels"
   | "noise"
   | "slowCores"
   | "costs"
@@ -216,7 +217,8 @@ const reasonsAgainstVerdict: readonly ((evidence: Evidence) => Reason | false | 
   ({ modelDoubt }) => modelDoubt === "unmeasured" && "unmeasured",
   // The remaining ones still allow a tie.
   ({ isLevel, measure, runs }) => !isLevel && isOffered(measure, runs) && "offered",
-  ({ isLevel, isShown }) => !isLevel && !isShown && "noise",
+  ({ isLevel, isShown, better, worse }) =>
+    !isLevel && !isShown && (levelsAround(better, worse) || levelsAround(worse, better) ? "levels" : "noise"),
   ({ isLevel, difference, runs }) => !isLevel && difference < slowCoreError && runs.some(hadSlowCores) && "slowCores",
   ({ isLevel, modelDoubt }) => !isLevel && modelDoubt === "costs" && "costs",
 ];
@@ -226,6 +228,23 @@ const includesTimeout = ({ measure, runs, values }: Sample): boolean =>
   measure.unit === "ms" &&
   !isStall(measure) &&
   runs.some((run) => (run.timeouts ?? 0) > 0 && median(values) >= Number(harnessOptionOf(run, "requestTimeout")));
+
+/** One gap takes up this share of the range of so many values by chance in less than 1 % of all tries. */
+const twoLevels = { gap: 0.9, runs: 5 };
+
+/**
+ * Returns the two values that the seeds give `sample`, if they give no others and its rival lies between them. More runs
+ * would then only find the same two again. Waits have a rule of their own.
+ */
+export function levelsAround({ measure, runs, values, reach }: Sample, rival: Sample): [number, number] | null {
+  if (values.length < twoLevels.runs || isStall(measure) || reach.high === Infinity) return null;
+  const between = median(rival.values);
+  const [below, above] = [values.filter((value) => value <= between), values.filter((value) => value > between)];
+  if (below.length === 0 || above.length === 0 || !runs.every(({ simulated }) => simulated)) return null;
+  const [low, high] = [Math.max(...below), Math.min(...above)];
+  const range = Math.max(...values) - Math.min(...values);
+  return high - low >= Math.max(twoLevels.gap * range, notable * high) ? [low, high] : null;
+}
 
 const showsLead = ({ isShown, isLevel }: Evidence): boolean => isShown && !isLevel;
 

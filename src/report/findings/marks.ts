@@ -43,7 +43,7 @@ export function keyOfMarks(columns: readonly Standing[], known: readonly Doubt["
   const why = reasons
     .filter((one) => !known.includes(one))
     .map((one) => doubtFor(one, runs))
-    .map((doubt) => (["noise", "moment"].includes(doubt.reason) ? doubt.remedy : doubtText(doubt)));
+    .map((doubt) => (["noise", "levels", "moment"].includes(doubt.reason) ? doubt.remedy : doubtText(doubt)));
   const undecided = `${marks.undecided} ${undecidedText(reasons)} against the best`;
   const doubts = columns.flatMap(({ doubt }) => (doubt && !known.includes(doubt.reason) ? doubtText(doubt) : []));
   const isRanked = columns.some(({ best }) => best.length > 0);

@@ -47,6 +47,12 @@ export const limitNames: Readonly<Record<Limit["by"] | "syncs", string>> = {
 export const limitKindOf = ({ limit, environment }: RunResult): keyof typeof limitNames | undefined =>
   limit?.by === "disk" && environment.durability === "fsync" ? "syncs" : limit?.by;
 
+/** Syncs saturate nothing either. So if only some repeats mostly waited for them, all have the limit that is true of each. */
+export function limitKindsOf(runs: readonly RunResult[]): ReturnType<typeof limitKindOf>[] {
+  const kinds = runs.map(limitKindOf);
+  return kinds.map((kind) => (kind === "syncs" && kinds.includes("latency") ? "latency" : kind));
+}
+
 export const tooClose = "too close to call";
 
 /** Returns false if all nodes were in one place, so that a reader knows of no sites. */

@@ -134,3 +134,20 @@ test("findings.md states a warning before the answer, and its figures once", () 
   expectTexts(alerts, /other programs/i);
   expect(markdownFindings(sections, [source]).match(pattern)).toEqual(parts);
 });
+
+const idle = (changes = {}) => run(0, { limit: { by: "latency", detail: "" }, links: [], cards: [], ...changes });
+
+describe("the advice beside the throughput", () => {
+  test.each([
+    ["a simulation without costs", { simulated: true, costs: null }, "nothing can saturate without --costs"],
+    ["limited links", { simulated: true, costs: null, links: [{ from: 0, to: 1, utilization: 0.1 }] }, "try more"],
+    ["a live run", { simulated: false }, "try more --clients"],
+  ])("for %s", (_, changes, advice) => expect(briefSummary([idle(changes)])).toContain(`(not saturated; ${advice}`));
+
+  test("has one limit if only some repeats mostly waited for syncs", () => {
+    const environment = { ...run(0).environment, durability: "fsync" };
+    const runs = ["disk", "latency"].map((by, repeat) => idle({ environment, repeat, limit: { by, detail: "" } }));
+    expect(briefSummary(runs)).toContain("(not saturated; ");
+    expect(briefSummary(runs.slice(0, 1))).toContain("would share; try more --clients");
+  });
+});
