@@ -1,7 +1,10 @@
 /** Joins the declarations of a protocol with a leader and of a layer into one protocol. */
 import { mustBe } from "../core/bad-field.ts";
 import { joinedUnion, typesOf, union, type Codec } from "../core/codec.ts";
-import type { Protocol, Tagged } from "../core/protocol.ts";
+import { firstReplicas, withoutReplica } from "../core/ids.ts";
+import { parseOptions } from "../core/option.ts";
+import type { Effects, Protocol, Tagged } from "../core/protocol.ts";
+import { createRandom } from "../core/random.ts";
 import type { LayerDefinition } from "./layer.ts";
 import { LayeredReplica, type OwnNames } from "./layered-replica.ts";
 
@@ -14,6 +17,21 @@ const uncommitted = "a client may learn a write before it is committed";
 const ofEarlyReplies = {
   reads: { index: uncommitted, lease: uncommitted, quorum: uncommitted, local: uncommitted },
   changesMembers: "clients count its quorums themselves, and would have to agree on the members",
+};
+
+/** No field of a protocol says that it uses `LeaderServices`, so this creates a replica, which it never starts, to find out. */
+const takesLayer = (base: Protocol): boolean => {
+  // Such a replica needs keys, and may not forward commands as `LeaderServices` does.
+  if (base.byzantineFaults !== undefined) return false;
+  const everyone = firstReplicas(3);
+  const cluster = { replicas: 3, everyone, others: withoutReplica(everyone, 0), nearest: [0, 1, 2], initialLeader: 0 };
+  let usesServices = false;
+  const effects = new Proxy({} as Effects<Tagged, Tagged, string>, {
+    get: (_, name) => () => void (usesServices ||= name === "layeredProposer"),
+  });
+  const env = { ...cluster, self: 0, now: 0, random: createRandom(1, "layer") };
+  base.create(env, effects, parseOptions(base.name, base.options, new Map()));
+  return usesServices;
 };
 
 /** Returns a protocol that runs the layer on top of `base`, which must use `LeaderServices`. See layer.ts. */
@@ -34,6 +52,10 @@ export function addLayer(base: Protocol, layer: LayerDefinition<Tagged, Tagged, 
   if (typeof base?.create !== "function")
     throw new TypeError(
       `addLayer(base, layer): base${mustBe('a protocol, such as that of "paxbench/protocols/NAME"', base)}`,
+    );
+  if (!takesLayer(base))
+    throw new TypeError(
+      `${layer.name}: ${base.name} takes no layer; allowed: a protocol that uses LeaderServices and has no layer yet`,
     );
   const { messages = union({}), records = union({}), timers = [], options = {} } = layer;
   const ownNames = (kind: string, ofBase: readonly string[], own: readonly string[]): Set<string> => {
@@ -58,6 +80,7 @@ export function addLayer(base: Protocol, layer: LayerDefinition<Tagged, Tagged, 
     ignoresKeys: false,
     ...(layer.learn === undefined ? {} : ofEarlyReplies),
     ...layer,
+    baseName: base.name,
     messages: joinedUnion(base.messages, messages),
     records: joinedUnion(base.records, records),
     // Neither version ever falls, so their sum changes whenever one of them does.

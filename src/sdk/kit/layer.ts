@@ -7,8 +7,9 @@
  *     answers(command)       at each replica, just before the command is executed
  *     onExecuted(command)    at each replica, just after that
  *
- * Whatever the base, the commands of a leader are executed in the order of its proposals. If one is lost in a change of
- * leader, so are all that follow it. No command of an earlier leader is executed after one of a later leader.
+ * If a layer has `onPropose` or `onLead`, the commands of a leader are executed in the order of its proposals, whatever the
+ * base. If one is lost in a change of leader, so are all that follow it. No command of an earlier leader is executed after
+ * one of a later leader. This costs 12 bytes in each entry of the log, and a no-op for each new leader.
  *
  * Changes of members and no-ops bypass these four methods. docs/guides/extend-a-protocol.md builds a layer step by step.
  */
@@ -62,7 +63,13 @@ export interface BaseLog {
   executed(): number;
   /** Returns the replicas that vote. If members can change, a layer's own quorums must follow them. */
   voters(): ReplicaSet;
-  /** Has the base propose the command, forward it to the leader, queue it or reject it. A command of `onMulticast` needs `adopt` first. */
+  /**
+   * Has the base propose the command, forward it to the leader, queue it or reject it. A command of `onMulticast` needs `adopt` first.
+   *
+   * Submit each command only once in the whole cluster, or it may be executed twice. A command that the base has forwarded
+   * arrives in the leader's `onRequest`, which passes it on as usual. To repeat an overdue command, submit its copy from
+   * `Env.copyPending`.
+   */
   submit(command: Command): void;
   /** Has the base serve a read of `onRead`. */
   read(command: Command, path: ReadPath): void;
@@ -94,7 +101,8 @@ type Inherited =
  *   `validate` is called after that of the base, and `recordsVersion` counts for the layer's records alone.
  * - The fields in `Inherited` are those of the base unless the layer has its own. But with `learn`, a client may accept a
  *   result before it is committed, so the defaults refuse reads that bypass the log, and changes of members.
- * - A layer has only the `closedForm` and the `probes` that it states itself.
+ * - A layer has only the `closedForm` and the `probes` that it states itself. `paxbench rank` needs a `closedForm`, which may be
+ *   that of the base if the layer leaves latencies as they are.
  */
 export interface LayerDefinition<M extends Tagged, R extends Tagged, T extends string, O, BaseOptions> extends Pick<
   Protocol<M, R, T, O & BaseOptions>,
@@ -106,7 +114,7 @@ export interface LayerDefinition<M extends Tagged, R extends Tagged, T extends s
   readonly records?: Codec<R>;
   readonly timers?: readonly T[];
   readonly options?: Options<O>;
-  /** Set this if the layer never looks at the keys of commands. See `Protocol.ignoresKeys`. */
+  /** Set this if the layer never looks at the keys of commands. Otherwise each batch carries all its keys. See `Protocol.ignoresKeys`. */
   readonly ignoresKeys?: boolean;
   /** Creates the layer of one incarnation. It must not use `log` before `restore` or `start`. */
   create(env: Env, effects: LayerEffects<M, R, T>, options: O & BaseOptions, log: BaseLog): Layer<M, R, T>;

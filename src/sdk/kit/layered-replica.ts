@@ -15,7 +15,7 @@ type Output = Required<Effects<Tagged, Tagged, string>>;
 /** The names by which an input belongs to the layer. */
 export type OwnNames = Readonly<Record<"messages" | "records" | "timers", ReadonlySet<string>>>;
 
-/** A leader's first proposal is a no-op. Once that is executed, nothing of an earlier leader can follow. */
+/** If the layer needs an order, a leader's first proposal is a no-op. Once that is executed, nothing of an earlier leader can follow. */
 interface Leadership {
   readonly ballot: number;
   readonly noopNumber: number;
@@ -57,10 +57,6 @@ export class LayeredReplica implements Replica<Tagged, Tagged, string> {
   ) {
     this.#own = own;
     this.#base = base.create(env, this.#effectsOfBase(effects as Output), options);
-    if (this.#served === undefined)
-      throw new TypeError(
-        `${layer.name}: ${base.name} takes no layer; allowed: a protocol that uses LeaderServices and has no layer yet`,
-      );
     this.#layer = layer.create(env, effects as Output, options, this.#log());
     const needed = [
       ...(own.messages.size > 0 && layer.learn === undefined ? (["onMessage"] as const) : []),
@@ -112,7 +108,7 @@ export class LayeredReplica implements Replica<Tagged, Tagged, string> {
         effects.commit(position, decided);
       },
       execute: (entry) => {
-        if (!isNumbered(entry)) return effects.execute(entry);
+        if (wantedMembers(entry) !== null) return effects.execute(entry);
         for (const command of unmerged(decided)) {
           effects.execute(command, this.#layer.answers?.(command) === true ? true : undefined);
           this.#layer.onExecuted?.(command);
@@ -126,7 +122,8 @@ export class LayeredReplica implements Replica<Tagged, Tagged, string> {
       },
       layeredProposer: (services, served) => {
         [this.#services, this.#served] = [services, served];
-        const hasRoom = (): boolean => this.#current()?.phase === "serves" && served.proposer()!.hasRoom;
+        const hasRoom = (): boolean =>
+          (!this.#needsOrder || this.#current()?.phase === "serves") && served.proposer()!.hasRoom;
         const proposer: Proposer = {
           get hasRoom() {
             return hasRoom();
@@ -145,7 +142,19 @@ export class LayeredReplica implements Replica<Tagged, Tagged, string> {
     const proposer = this.#served.proposer()!;
     if (wantedMembers(command) !== null) return proposer.propose(command);
     for (const part of unmerged(command)) this.#layer.onPropose?.(part);
-    proposer.propose(numbered(command, this.#proposed.ballot, this.#proposed.count++));
+    if (!this.#needsOrder && !isNumbered(command)) return proposer.propose(command);
+    const proposed = this.#proposedIn(this.#served.ballot());
+    proposer.propose(numbered(command, proposed.ballot, proposed.count++));
+  }
+
+  #proposedIn(ballot: number) {
+    if (ballot !== this.#proposed.ballot) this.#proposed = { ballot, count: 0 };
+    return this.#proposed;
+  }
+
+  /** Any other layer cannot tell in which order a leader proposes, so it needs no numbers, no no-op and no wait for that. */
+  get #needsOrder(): boolean {
+    return this.#layer.onPropose !== undefined || this.#layer.onLead !== undefined;
   }
 
   // --- Changes of leader. ---
@@ -176,10 +185,9 @@ export class LayeredReplica implements Replica<Tagged, Tagged, string> {
     if (proposer === null) return;
     if (this.#leadership === null) {
       if (!proposer.hasRoom) return;
-      const ballot = this.#served.ballot();
-      if (ballot !== this.#proposed.ballot) this.#proposed = { ballot, count: 0 };
-      this.#leadership = { ballot, noopNumber: this.#proposed.count, phase: "awaitsNoop", recovered: [] };
-      this.#propose(noop);
+      const { ballot, count } = this.#proposedIn(this.#served.ballot());
+      this.#leadership = { ballot, noopNumber: count, phase: "awaitsNoop", recovered: [] };
+      if (this.#needsOrder) this.#propose(noop);
     }
     const leadership = this.#leadership;
     if (leadership.phase === "awaitsNoop" && this.#isReadyFor(leadership)) {

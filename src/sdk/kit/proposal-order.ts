@@ -5,26 +5,31 @@
  * that its predecessor never saw. So a leader numbers its proposals, and all replicas skip those that are out of turn.
  * Journals hold these numbers, in commands and in front of snapshots, so they must stay readable.
  */
+import { invariant } from "../core/assert.ts";
 import { Reader, Writer } from "../core/bytes.ts";
 import { noop, type Command } from "../core/command.ts";
 
 /** A key is below this, and the numbers of proposals wrap around here. */
 const keyLimit = 2 ** 31;
 const addedKeys = 3;
+/** The upper part of a ballot is below this. Real keys are hashes, so they seldom are. */
+const upperLimit = 2 ** 10;
 
 /**
  * Returns the command as it enters the log. A leader's first proposal has the number 0. The ballot and the number follow
  * the command's keys, so that its payload is not copied and traces can read it. At worst, they cause a false conflict.
  */
-export const numbered = ({ id, readOnly, keys, payload }: Command, ballot: number, number: number): Command => ({
-  id,
-  readOnly,
-  keys: [...keys, Math.floor(ballot / keyLimit), ballot % keyLimit, number % keyLimit],
-  payload,
-});
+export const numbered = ({ id, readOnly, keys, payload }: Command, ballot: number, number: number): Command => {
+  const upper = Math.floor(ballot / keyLimit);
+  invariant(upper < upperLimit, "under a layer, a ballot is below 2^41");
+  return { id, readOnly, keys: [...keys, upper, ballot % keyLimit, number % keyLimit], payload };
+};
 
-/** The no-ops of the base and changes of members have fewer keys. */
-export const isNumbered = (entry: Command): boolean => entry.keys.length >= addedKeys;
+/**
+ * One log may have entries with and without numbers. A command whose own keys pass this test must always be numbered,
+ * or its keys would be taken for a number.
+ */
+export const isNumbered = ({ keys }: Command): boolean => keys.length >= addedKeys && keys.at(-3)! < upperLimit;
 
 const ballotOf = ({ keys }: Command): number => keys.at(-3)! * keyLimit + keys.at(-2)!;
 

@@ -1,18 +1,22 @@
 /** What src/sdk/kit/layer.ts promises to a layer, on each base. */
+import { readFileSync } from "node:fs";
+import { pathToFileURL } from "node:url";
 import { addLayer, commandName, createRandom, decode, encode, flag, noop, replicaSetOf, uint, union } from "paxbench";
-import curp from "paxbench/protocols/curp";
-import epaxos from "paxbench/protocols/epaxos";
 import multipaxos from "paxbench/protocols/multipaxos";
 import omnipaxos from "paxbench/protocols/omnipaxos";
 import raft from "paxbench/protocols/raft";
 import { simulateProtocol } from "paxbench/testing";
 import { describe, expect, test } from "vitest";
+import { builtInPlugin, listPlugins, loadProtocol } from "../../../src/hosts/plugins/modules.ts";
 import { numbered, ProposalOrder } from "../../../src/sdk/kit/proposal-order.ts";
 import { failOver } from "../../protocols/curp/support.ts";
 import { around, namesOf, outside, Stage, types } from "../../protocols/stage.ts";
 import { simulation } from "../../support/kinds.ts";
+import { expectUsageError } from "../../support/refusal.ts";
+import { saved } from "../../support/saved.ts";
 
 const named = { name: "layer", title: "Layer", summary: "a test", papers: [] };
+const create = () => ({});
 
 /** Returns a cluster whose layers list their calls, and wait for the test if they are to `recover`. */
 const watched = (base, replicas, { recovers = false, members = replicas, options = {} } = {}) => {
@@ -86,10 +90,38 @@ describe.each([multipaxos, raft, omnipaxos])("on $name", (base) => {
     expect([calls[3], logs[3].voters()]).toEqual([[`executed ${commandName(write.id)}`], 0b1111]);
   });
 
-  test("a layer that does nothing leaves the latencies as they are", simulation, () => {
-    const run = { replicas: 3, duration: 200_000, warmup: 100_000 };
-    const completed = (protocol) => simulateProtocol(protocol, run).recorder.counts.completed;
-    expect(completed(addLayer(base, { ...named, create: () => ({}) })) / completed(base)).toBeCloseTo(1, 1);
+  test(
+    "a layer that does nothing sends the bytes of its base at the same times, also in a failover",
+    simulation,
+    () => {
+      const scenario = { name: "crash", steps: [{ at: 100_000, fault: { type: "crash", replica: 0 } }] };
+      const framesOf = (protocol) => {
+        const frames: string[] = [];
+        const sent = (now, from, to, frame) => frames.push(`${now} ${from} ${to} ${frame.toHex()}`);
+        const { recorder } = simulateProtocol(
+          protocol,
+          { replicas: 3, duration: 3e6, warmup: 1e5, scenario },
+          { sent },
+        );
+        return { frames, counts: recorder.counts };
+      };
+      const expected = framesOf(base);
+      expect(expected.counts.completed).toBeGreaterThan(50);
+      expect(expected.frames.at(-1)).not.toMatch(/^\d+ 0 /);
+      expect(framesOf(addLayer(base, { ...named, ignoresKeys: true, create }))).toEqual(expected);
+    },
+  );
+
+  test("a layer without onPropose and onLead sees commands with any keys, also those that look like a number", () => {
+    const seen: (readonly number[])[] = [];
+    const watching = ({ self }) => ({ onExecuted: ({ keys }) => self === 1 && seen.push(keys) });
+    const cluster = new Stage(addLayer(base, { ...named, create: watching }), 3);
+    cluster.run(600);
+    const keys = [[5000], [5000, 6000, 7000], [0, 1, 2], [3, 4, 5000, 6000], [5000, 6000]];
+    for (const [at, own] of keys.entries())
+      cluster.incarnations[0].replica.onRequest({ ...noop, id: 3200 + 32 * at, keys: own });
+    cluster.run(600);
+    expect(seen).toEqual(keys);
   });
 });
 
@@ -105,6 +137,25 @@ describe("MultiPaxos decides each slot by itself, but under a layer", () => {
     cluster.run(300);
     expect(cluster.orders).toEqual([namesOf(later)]);
     expect(cluster.incarnations[1].committed.filter(({ id }) => id !== noop.id)).toHaveLength(1);
+  });
+
+  // Release 3.0.0 numbered the proposals under every layer. It wrote these records with an empty one, and skipped command 0.3.
+  test("a layer that needs no order restores a numbered journal as its writer did, and continues it", () => {
+    const protocol = addLayer(multipaxos, { ...named, create });
+    const lines = readFileSync(new URL("numbered-journal.hex", import.meta.url), "utf8")
+      .trim()
+      .split("\n");
+    const cluster = new Stage(protocol, 3);
+    cluster.drop();
+    for (const replica of [0, 1, 2]) {
+      const records = lines.map((line) => decode(protocol.records, Uint8Array.fromHex(line)));
+      cluster.incarnations[replica].journal.splice(0, Infinity, ...records);
+      cluster.reboot(replica);
+    }
+    const later = cluster.request(failOver(cluster, [1, 2]), 1);
+    cluster.run(600);
+    for (const replica of [1, 2])
+      expect(namesOf(...cluster.incarnations[replica].executed)).toEqual(["0.1", "1.4", ...namesOf(later)]);
   });
 
   test("no command of an earlier leader is executed after a later leader has begun, also after a snapshot", () => {
@@ -133,8 +184,6 @@ test("an earlier leader's first proposal is out of turn too, and a snapshot keep
   expect([isInTurn(restored, late, 3), isInTurn(restored, late, 2)]).toEqual([false, true]);
 });
 
-const create = () => ({});
-
 describe("addLayer", () => {
   test.each([
     [{ messages: union({ vote: {} }) }, 'raft already has the message "vote"'],
@@ -150,14 +199,27 @@ describe("addLayer", () => {
     expect(() => addLayer("raft", { ...named, create })).toThrow("base must be a protocol");
   });
 
+  const others = listPlugins("protocol").filter((name) => !["multipaxos", "raft", "omnipaxos"].includes(name));
+
+  test.each(others)("refuses %s as a base", async (name) => {
+    const base = await loadProtocol(builtInPlugin("protocol", name));
+    expect(() => addLayer(base, { ...named, create })).toThrow(`layer: ${name} takes no layer`);
+  });
+
   test.each([
-    [epaxos, {}, "epaxos takes no layer"],
-    [curp, {}, "curp takes no layer"],
     [raft, { records: union({ mine: {} }), create: () => ({ restore() {} }) }, "has no method compacted"],
     [raft, { timers: ["mine"] }, "has no method onTimer"],
     [raft, { learn: () => null }, "has no method onMulticast"],
   ])("refuses to create a replica that could not work: %#", (base, fields, message) => {
     expect(() => new Stage(addLayer(base, { ...named, create, ...fields }), 3)).toThrow(message);
+  });
+
+  test("makes a wrong base bad input, because its module does not load", async () => {
+    const module = `
+      import { addLayer } from "paxbench";
+      import base from "paxbench/protocols/epaxos";
+      export default addLayer(base, { ...${JSON.stringify(named)}, create: () => ({}) });`;
+    await expectUsageError(loadProtocol(pathToFileURL(saved(module, "mine.ts")).href), "epaxos takes no layer");
   });
 
   test("keeps the features of the base, except for clients that learn from votes", () => {
