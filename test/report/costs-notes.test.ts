@@ -28,6 +28,17 @@ test.each([
   expect(origin(runs)[0].includes("another implementation")).toBe(line === "borrowed: true");
 });
 
+test("a layer is charged its base's costs unless it has its own, and they count as not measured", async () => {
+  const protocol = ["omnipaxos", "curp", "mine=curp", "atlas"];
+  const { costs: file, protocols } = await planOf(flagsOf({ protocol, topology: "lan", costs: "measured" }), ".");
+  const [base, layer, alias, other] = protocols.map((each) => costsUsed(file, each, "none"));
+  expect(layer).toEqual({ ...base, unmeasured: true });
+  expect(alias).toEqual(layer);
+  expect(other.micros).not.toEqual(base.micros);
+  const own = { ...file, protocols: { ...file.protocols, curp: file.protocols.raft } };
+  expect(costsUsed(own, protocols[1], "none")).toEqual(costsUsed(file, { name: "raft" }, "none"));
+});
+
 test("an older sweep, whose costs have no mark, is the same experiment with the same costs", async () => {
   const plan = await planOf(flagsOf({ transport: "sim", topology: "lan", costs: "ppm" }), ".");
   const { borrowed: _, ...costs } = plan.costs;

@@ -32,23 +32,27 @@ type CostKind = Exclude<keyof Costs, "inputs">;
 export const usualCostKinds = [...Object.keys(noCosts).filter((kind) => kind !== "inputs"), ...rareKinds] as CostKind[];
 export const costKinds: readonly CostKind[] = [...usualCostKinds, "query", "update"];
 
-type Named = Pick<SystemUnderTest, "name" | "aliasOf">;
+export type CostedProtocol = Pick<SystemUnderTest, "name" | "aliasOf" | "baseName">;
 
 /** Looks a protocol up by its alias, and then by its own name. */
-export const ownCostsOf = (
+const ownCostsOf = (
   { protocols }: Pick<CostFile, "protocols">,
-  { name, aliasOf = name }: Named,
+  { name, aliasOf = name }: CostedProtocol,
 ): Partial<Costs> | undefined => protocols[name] ?? protocols[aliasOf];
 
+/** A layer without an entry is charged that of its base, which leaves out only the layer's own work. */
+export const costEntryOf = (file: Pick<CostFile, "protocols">, protocol: CostedProtocol): Partial<Costs> | undefined =>
+  ownCostsOf(file, protocol) ?? (protocol.baseName === undefined ? undefined : file.protocols[protocol.baseName]);
+
 /** Without durability, journal work is free. */
-export const costsOf = (file: CostFile, protocol: Named, durability: Durability): Costs => ({
+export const costsOf = (file: CostFile, protocol: CostedProtocol, durability: Durability): Costs => ({
   ...noCosts,
   ...file.costs,
-  ...ownCostsOf(file, protocol),
+  ...costEntryOf(file, protocol),
   ...(durability === "none" ? { record: 0, sync: 0 } : {}),
 });
 
-export const costsUsed = (file: CostFile, protocol: Named, durability: Durability): CostsUsed => ({
+export const costsUsed = (file: CostFile, protocol: CostedProtocol, durability: Durability): CostsUsed => ({
   name: file.name,
   source: file.source,
   micros: costsOf(file, protocol, durability),

@@ -3,8 +3,7 @@ import { z } from "zod";
 import { excerpt } from "../../../sdk/core/spelling.ts";
 import { listPlugins } from "../../../hosts/plugins/modules.ts";
 import { notice } from "../../../sdk/text/notices.ts";
-import type { SystemUnderTest } from "./system-under-test.ts";
-import { costKinds, ownCostsOf, type CostFile } from "./cost-file.ts";
+import { costKinds, costEntryOf, type CostFile, type CostedProtocol } from "./cost-file.ts";
 import { builtIn, fileOf } from "./catalog.ts";
 import { freeWork } from "../state/flags.ts";
 import { fields, nameField, readShaped } from "../../../sdk/text/shaped.ts";
@@ -43,15 +42,15 @@ const tested = z.object({ ratiosOffBy: z.object({ most: z.number().positive() })
 export const costNames = (): string[] => [...builtIn("costs").keys()];
 
 /** Loads a built-in profile by name, or a file, for a run of these protocols. May throw a `UsageError`. */
-export const loadCosts = (
-  spec: string,
-  protocols: readonly Pick<SystemUnderTest, "name" | "aliasOf">[] = [],
-): CostFile => {
+export const loadCosts = (spec: string, protocols: readonly CostedProtocol[] = []): CostFile => {
   const { calibration, checker, ...file } = readShaped(fileOf("--costs", spec, builtIn("costs"), [freeWork]), shape);
   // An unknown entry may be for a plug-in or an alias of another run, so it is no error.
-  const known = [...listPlugins("protocol"), ...protocols.flatMap(({ name, aliasOf = name }) => [name, aliasOf])];
+  const known = [
+    ...listPlugins("protocol"),
+    ...protocols.flatMap(({ name, aliasOf = name, baseName }) => [name, aliasOf, baseName]),
+  ];
   const unknown = Object.keys(file.protocols).filter((name) => !known.includes(name));
-  const lacking = protocols.filter((protocol) => ownCostsOf(file, protocol) === undefined);
+  const lacking = protocols.filter((protocol) => costEntryOf(file, protocol) === undefined);
   if (unknown.length > 0 && lacking.length > 0)
     notice(
       `${spec}: protocols has no entry for ${lacking.map(({ name }) => name).join(", ")}, so the general costs apply; not used: ${excerpt(unknown.join(", "), 100)}`,

@@ -138,6 +138,7 @@ export const withOptions = (
     external: null,
     orders: capabilitiesOf(module).orders,
     ...(alias !== null && { aliasOf: module.name }),
+    ...(module.baseName !== undefined && { baseName: module.baseName }),
   };
 };
 

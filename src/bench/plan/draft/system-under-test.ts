@@ -35,6 +35,8 @@ export interface SystemUnderTest extends PluginUse {
   readonly external: ExternalUse | null;
   /** The protocol's own name, if `name` and `title` are an alias. */
   readonly aliasOf?: string;
+  /** See `Protocol.baseName`. An older stored plan lacks it, so its remaining runs get the costs of its finished ones. */
+  readonly baseName?: string;
   /** See `Option.former`. It is stored, so that shards can be compared without the module. */
   readonly former?: PluginUse["options"];
   /** These options have other values than the flags would give them today, because the stored plan is older. */
