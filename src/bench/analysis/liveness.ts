@@ -1,16 +1,16 @@
 /** The liveness check: a scenario's membership changes must complete, and with partitions also its moves and all requests. */
 import type { Evidence } from "../../check/violation.ts";
-import type { Excuse } from "../../cluster/faults/range-liveness.ts";
+import type { Excuse } from "../../cluster/faults/liveness.ts";
 import { groupName, hasScope } from "../../cluster/faults/scenario.ts";
 import type { Faults } from "../result/result.ts";
 import { plural } from "../../sdk/core/lists.ts";
 
 const at = (ms: number): string => `requested at ${Math.round(ms) / 1000} s`;
 
-const line = (what: string, { stuck, reason }: Excuse) => ({ stuck, text: `${what}: ${reason}` });
+const line = (what: string, { stuck, cause, reason }: Excuse) => ({ stuck, cause, text: `${what}: ${reason}` });
 
 /** Returns a sentence for each thing that did not complete. */
-export const leftOpen = (faults: Faults | null): { readonly stuck: boolean; readonly text: string }[] => {
+export const leftOpen = (faults: Faults | null): ReturnType<typeof line>[] => {
   const { openChanges = [], moves = [], openRequests = [] } = faults ?? {};
   return [
     ...openChanges.map((change) => {

@@ -4,14 +4,12 @@
  */
 import { harnessOptionOf } from "../result/harness-option.ts";
 import type { CheckName } from "../../check/violation.ts";
-import { overloaded } from "../../cluster/faults/liveness.ts";
-import { noQuorum } from "../../cluster/faults/range-liveness.ts";
 import { leftOpen } from "./liveness.ts";
 import type { RunResult } from "../result/result.ts";
 import { warned } from "./warning-rules.ts";
 
 /**
- * `applies` is false if the check is meaningless for such a system. `why` is the union of the reasons below, so code that
+ * `applies` is false if the check is meaningless for such a system or load. `why` is the union of the reasons below, so code that
  * tests for one stops compiling if it is reworded.
  */
 export type SkippedCheck = { readonly check: CheckName } & ReturnType<typeof reasonOf>;
@@ -33,6 +31,7 @@ const missing = <Why extends string>(why: Why) => ({ applies: true, why });
 
 const inside: readonly CheckName[] = ["ledger", "exactlyOnce", "durable", "agreement", "leaders", "invariants"];
 const ofOrder: readonly CheckName[] = ["linearizable", "serializable", "reads", "ledger", "converged"];
+const ofWrites: readonly CheckName[] = ["ledger", "exactlyOnce", "durable"];
 const ofSimulator: readonly CheckName[] = ["agreement", "invariants"];
 
 const reasonOf = (check: CheckName, run: RunResult) => {
@@ -43,9 +42,10 @@ const reasonOf = (check: CheckName, run: RunResult) => {
     return check === "liveness" ? cannot("no change of members") : missing("not recorded");
   }
   const isEmpty = (name: CheckName): boolean => run.unexamined?.includes(name) ?? false;
-  if (isEmpty(check) && !(check === "reads" && run.readBy === "snapshot")) return missing("nothing to examine");
-  if (check === "liveness" && leftOpen(run.faults).some(({ text }) => text.includes(overloaded)))
-    return missing(overloaded);
+  if (isEmpty(check) && !(check === "reads" && run.readBy === "snapshot"))
+    return (isExplainedByLoad(check, run) ? cannot : missing)("nothing to examine");
+  if (check === "liveness" && leftOpen(run.faults).some(({ cause }) => cause === "overload"))
+    return missing("the cluster was overloaded");
   if (check === "liveness")
     return missing(
       withoutQuorum(run)
@@ -83,7 +83,14 @@ const reasonOf = (check: CheckName, run: RunResult) => {
   return cannot("no leader");
 };
 
-const withoutQuorum = ({ faults }: RunResult): boolean => leftOpen(faults).some(({ text }) => text.includes(noQuorum));
+/**
+ * Returns whether the load explains why a check had nothing to examine. It may have no read of a key that it writes, or no
+ * write at all. But if writes were acknowledged, the replicas should have executed them, so the doubt remains.
+ */
+const isExplainedByLoad = (check: CheckName, { completed, throughputByOperation }: RunResult): boolean =>
+  completed > 0 && (check === "reads" || (ofWrites.includes(check) && throughputByOperation?.write === 0));
+
+const withoutQuorum = ({ faults }: RunResult): boolean => leftOpen(faults).some(({ cause }) => cause === "noQuorum");
 
 /** Returns why the final states of the replicas cannot be compared. */
 const unfinished = (run: RunResult) => {

@@ -58,13 +58,11 @@ export const faultsOf = (
   };
 };
 
-const openChangeOf = ({ before, after, since, stuck, reason, ...scope }: OpenChange & Scope): OpenChangeResult => ({
+const openChangeOf = ({ before, after, since, ...rest }: OpenChange & Scope): OpenChangeResult => ({
   before: membersOf(before),
   after: membersOf(after),
   sinceMs: since / millisecond,
-  stuck,
-  reason,
-  ...scope,
+  ...rest,
 });
 
 const catchUpOf = (

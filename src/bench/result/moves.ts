@@ -1,6 +1,7 @@
 /** The moves of ranges in a result. */
 import { millisecond } from "../../sdk/core/ids.ts";
-import type { Excuse, RangesOutcome } from "../../cluster/faults/range-liveness.ts";
+import type { Excuse } from "../../cluster/faults/liveness.ts";
+import type { RangesOutcome } from "../../cluster/faults/range-liveness.ts";
 
 /** Times count from the start of the measured window. */
 export interface MoveResult {

@@ -14,12 +14,17 @@ interface Request {
   readonly since: Micros;
 }
 
-/** A change that had not completed when the run ended, or that was overdue when the load ended. */
-export interface OpenChange extends Request {
-  /** This is true if the change fails the check, false if an interruption or an overload left that open. */
+/** Says why a change, a move or a request did not complete. */
+export interface Excuse {
+  /** This is true if it fails the check. */
   readonly stuck: boolean;
+  /** What leaves the check undecided. It is absent if the check fails, or if the run was interrupted. */
+  readonly cause?: "overload" | "noQuorum";
   readonly reason: string;
 }
+
+/** A change that had not completed when the run ended, or that was overdue when the load ended. */
+export interface OpenChange extends Request, Excuse {}
 
 /** Says until when machines had a backlog. Whatever that has held up is left undecided. */
 export interface Overload {
@@ -29,7 +34,7 @@ export interface Overload {
   readonly outlastedRun: boolean;
 }
 
-export const overloaded = "the cluster was overloaded";
+export const overloaded: Excuse = { stuck: false, cause: "overload", reason: "the cluster was overloaded" };
 
 export interface RunEnd {
   readonly loadEnd: Micros;
@@ -84,7 +89,7 @@ export class Liveness {
     if (this.#completed.length + this.#open.length === 0) return null;
     const isHeldUp = end.overload?.outlastedRun === true && this.expectsCompletion(end.down);
     const open = this.#open.map((request, position) => {
-      if (isHeldUp) return { ...request, stuck: false, reason: overloaded };
+      if (isHeldUp) return { ...request, ...overloaded };
       const reason = position === 0 ? this.#reason(request, end) : "it is queued behind an open change";
       return { ...request, stuck: !end.interrupted, reason };
     });
@@ -98,7 +103,7 @@ export class Liveness {
     const { before, after, since } = this.#completed[index]!;
     const had = loadEnd - Math.max(since, lastFault, this.#completed[index - 1]?.at ?? since);
     if (had < changeLimit) return [];
-    if (overload?.atLoadEnd) return [{ before, after, since, stuck: false, reason: overloaded }];
+    if (overload?.atLoadEnd) return [{ before, after, since, ...overloaded }];
     const reason = `it had ${Math.floor(had / second)} s without faults, and went through only after the load had ended`;
     return [{ before, after, since, stuck: true, reason }];
   }

@@ -3,7 +3,7 @@ import type { RangeId } from "../../sdk/core/ranges.ts";
 import type { Layout } from "../group/layout.ts";
 import type { GroupId } from "../group/spec.ts";
 import type { GroupSteps } from "./group-steps.ts";
-import { overloaded, type RunEnd } from "./liveness.ts";
+import { overloaded, type Excuse, type RunEnd } from "./liveness.ts";
 import type { Move, Moves } from "./moves.ts";
 import { groupName, scopeOf } from "./scenario.ts";
 
@@ -11,12 +11,6 @@ import { groupName, scopeOf } from "./scenario.ts";
 export interface OpenRequest {
   readonly range: RangeId;
   readonly group: GroupId;
-}
-
-export interface Excuse {
-  /** This is true if it fails the check. */
-  readonly stuck: boolean;
-  readonly reason: string;
 }
 
 /** The requests for one range that stayed open for one reason. */
@@ -31,8 +25,6 @@ export interface RangesOutcome {
   /** This is null without partitions. */
   readonly openRequests: readonly OpenRequests[] | null;
 }
-
-export const noQuorum = "has no quorum";
 
 interface Cluster {
   readonly layout: Layout;
@@ -57,11 +49,12 @@ export class RangeLiveness {
     const { layout, moves } = this.#cluster;
     if (layout.manager === null) return { moves: [], openRequests: null };
     const excuseOf = (needed: readonly GroupId[], isHeldUp = false): Excuse => {
-      const reason = end.interrupted
-        ? "the run was interrupted"
-        : (this.#outageIn(needed) ?? (isHeldUp ? overloaded : null));
+      if (end.interrupted) return { stuck: false, reason: "the run was interrupted" };
+      const outage = this.#outageIn(needed);
+      if (outage !== null) return { stuck: false, cause: "noQuorum", reason: outage };
+      if (isHeldUp) return overloaded;
       const groups = [...new Set(needed)].map((group) => this.#nameOf(group)).join(", ");
-      return { stuck: reason === null, reason: reason ?? `all faults were healed, and a quorum was up in ${groups}` };
+      return { stuck: true, reason: `all faults were healed, and a quorum was up in ${groups}` };
     };
     const requests = open.map((request) => ({
       range: request.range,
@@ -113,7 +106,7 @@ export class RangeLiveness {
   #outageIn(needed: readonly GroupId[]): string | null {
     for (const group of needed) {
       const { outage } = this.#cluster.groups[group]!;
-      if (outage !== null) return `${this.#nameOf(group)} ${noQuorum} (${outage})`;
+      if (outage !== null) return `${this.#nameOf(group)} has no quorum (${outage})`;
     }
     return null;
   }

@@ -9,18 +9,26 @@ import { capitalized, list } from "./words.ts";
 
 type Runs = readonly RunResult[];
 
-/** A sentence names its runs unless it holds for `all`. */
+/** A sentence names its runs unless it holds for `all`. It counts each run of which it is true, whatever its other checks say. */
 export function shownBy(runs: Runs, all = runs): string[] {
   const byTitle = Map.groupBy(runs, ({ title }) => title);
-  const states = [...Map.groupBy(byTitle.values(), (own) => stateClaim(own, "")).values()].map((own) => own.flat());
-  const histories = [...Map.groupBy(runs, (run) => historyClaim(run, "")).values()];
+  const others = all.filter((run) => !runs.includes(run));
+  const states = [...Map.groupBy(byTitle.values(), (own) => stateClaim(own, ""))].map(([claim, own]) => [
+    ...own.flat(),
+    ...others.filter((run) => stateClaim([run], "") === claim),
+  ]);
+  const unrefuted = others.filter(({ checks }) => checks.linearizable !== false && checks.serializable !== false);
+  const histories = [...Map.groupBy(runs, (run) => historyClaim(run, ""))].map(([claim, own]) => [
+    ...own,
+    ...unrefuted.filter((run) => historyClaim(run, "") === claim),
+  ]);
   const claims = [
     ...states.map((own) => [own, stateClaim(own, replicasOf(own))] as const),
     ...histories.map((own) => [own, historyClaim(own[0]!, sizeOf(own))] as const),
   ];
   return claims.flatMap(([own, claim]) => {
     // After a sentence on some protocols, the next one would seem to be about the same ones.
-    const scope = scopeOf(own, all) || (states.length > 1 ? "in all runs, " : "");
+    const scope = scopeOf(own, all) || (states[0]!.length < all.length ? "in all runs, " : "");
     return claim === "" ? [] : `${capitalized(scope + claim)}.`;
   });
 }

@@ -1,7 +1,9 @@
 import { expect, test } from "vitest";
 import type { RunResult } from "../../../src/bench/result/result.ts";
 import { skippedChecks } from "../../../src/bench/analysis/skipped-checks.ts";
-import { run } from "../../report/fixture.ts";
+import { readResult } from "../../../src/bench/read-result.ts";
+import { saved } from "../../support/saved.ts";
+import { resultOf, run } from "../../report/fixture.ts";
 
 /** Returns the reasons given for a run in which these checks have no verdict. */
 const told = (checks: string, changes: Partial<RunResult> = {}): string[] => {
@@ -13,6 +15,10 @@ const told = (checks: string, changes: Partial<RunResult> = {}): string[] => {
   );
 };
 const warning = (rule: "history" | "lagging"): Partial<RunResult> => ({ warnings: [{ rule, detail: "" }] });
+const withoutExecutions = (write: number): Partial<RunResult> => ({
+  unexamined: ["ledger"],
+  throughputByOperation: { read: 100, write },
+});
 
 test.each<readonly [string, string, Partial<RunResult>, readonly string[]]>([
   ["no history was asked for", "linearizable", {}, ["? linearizable: needs --history"]],
@@ -28,6 +34,10 @@ test.each<readonly [string, string, Partial<RunResult>, readonly string[]]>([
   ["open requests", "durable", { unknown: 1 }, ["? durable: requests left open"]],
   ["an interruption", "converged durable", {}, ["? converged: cut short", "? durable: cut short"]],
   ["another system", "ledger", { external: true }, ["– ledger: not seen from outside"]],
+  ["no reads", "reads", { unexamined: ["reads"] }, ["– reads: nothing to examine"]],
+  ["no replies", "reads", { unexamined: ["reads"], completed: 0 }, ["? reads: nothing to examine"]],
+  ["only reads beside the log", "ledger", withoutExecutions(0), ["– ledger: nothing to examine"]],
+  ["writes that no follower executed", "ledger", withoutExecutions(5), ["? ledger: nothing to examine"]],
   [
     "a power cut",
     "ledger",
@@ -35,3 +45,25 @@ test.each<readonly [string, string, Partial<RunResult>, readonly string[]]>([
     ["? ledger: acknowledged writes were lost before"],
   ],
 ])("%s", (_, checks, changes, expected) => expect(told(checks, changes)).toEqual(expected));
+
+const places = {
+  openChanges: (open: object) => ({ before: [0], after: [0, 1], sinceMs: 0, ...open }),
+  openRequests: (open: object) => ({ range: 0, requests: 1, ...open }),
+  moves: (open: object) => ({ range: 0, source: 0, target: 1, fromMs: 0, toMs: null, frozenMs: null, open }),
+};
+
+test.each([
+  [{ cause: "overload", reason: "in other words" }, /overloaded/],
+  [{ cause: "noQuorum", reason: "in other words" }, /no quorum/],
+  // Up to 3.0.0, results have only the sentence.
+  [{ reason: "the cluster was overloaded" }, /overloaded/],
+  [{ reason: "partition 1 has no quorum (replicas 0, 1 are down)" }, /no quorum/],
+  [{ reason: "the run was interrupted" }, /interrupted/],
+])("a stored result in which work stayed open with %j", (excuse, why) => {
+  for (const [field, make] of Object.entries(places)) {
+    const open = { [field]: [make({ stuck: false, ...excuse })] };
+    const faults = { injected: {}, excluded: {}, events: [], recoveredAfterMs: null, ...open };
+    const [read] = readResult(saved(JSON.stringify(resultOf(run(0, { faults })))), ".").runs;
+    expect(told("liveness", read)).toEqual([expect.stringMatching(why)]);
+  }
+});

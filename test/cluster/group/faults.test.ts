@@ -84,8 +84,8 @@ describe("with a majority dead", () => {
     const reason = "partition 1 has no quorum (replicas 0, 1 are down)";
     expect(outcome).toMatchObject({
       liveness: "unknown",
-      openRequests: [{ range: 1, requests: 2, stuck: false, reason }],
-      moves: [{ open: { stuck: false, reason }, frozen: null }, { source: 2 }],
+      openRequests: [{ range: 1, requests: 2, stuck: false, cause: "noQuorum", reason }],
+      moves: [{ open: { stuck: false, cause: "noQuorum", reason }, frozen: null }, { source: 2 }],
       owners: [0, 1, 0],
     });
     expect(outcome.served.map((count, range) => count > 0.8 * usual[range])).toEqual([true, false, true]);

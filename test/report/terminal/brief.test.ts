@@ -79,7 +79,7 @@ describe("the verdict", () => {
   test.each<[string, Partial<RunResult>]>([
     ["ledger", checked({ ledger: false })],
     ["reaches all replicas", { ...checked({ durable: "unknown" }), unknown: 3 }],
-    ["reads", { ...checked({ reads: "unknown" }), unexamined: ["reads"] }],
+    ["nothing to examine", { ...checked({ ledger: "unknown" }), unexamined: ["ledger"] }],
     ["seen", { ...checked({ linearizable: "unknown" }), ...warned("history") }],
     ["seen", { ...checked({ linearizable: "unknown" }), ...warned("history"), readBy: "local" }],
     ["reply", { completed: 0 }],
@@ -90,8 +90,23 @@ describe("the verdict", () => {
     const sweep = { ...resultOf(doubtful), sweep: { vary: [{ key: "clients", values: [1] }] } };
     expect(briefSummary([doubtful]) + sweepSummary(sweep, "brief")).not.toContain("✓");
     const [passed, ...others] = verdict(run(0), doubtful);
-    expect(passed).toContain("✓ In 1 of 2 runs, ");
+    expect(passed).toMatch(/^✓ /);
     expectTexts(others, new RegExp(`^[✗?] .*${reason}`));
+  });
+
+  test("keeps the ✓ of a run without reads", () => {
+    const withoutReads = run(0, { ...checked({ reads: "unknown" }), unexamined: ["reads"] });
+    expect(verdict(run(0), withoutReads)).toEqual(verdict(run(0), run(0)));
+  });
+
+  test.each<[string, Partial<RunResult>, boolean, boolean]>([
+    ["an undecided history", { ...checked({ linearizable: "unknown" }), ...warned("history") }, true, false],
+    ["a wrong history", checked({ linearizable: false }), true, false],
+    ["open requests", { ...checked({ durable: "unknown" }), unknown: 3 }, false, true],
+    ["different states", checked({ converged: false }), false, true],
+  ])("counts each check by itself beside a run with %s", (_, changes, ...holdInBoth) => {
+    const sentences = verdict(run(0), run(0, changes))[0]!.split(". ");
+    expect(sentences.map((sentence) => !sentence.includes("In 1 of 2 runs, "))).toEqual(holdInBoth);
   });
 
   test("does not lend one protocol's checks to another", () => {
