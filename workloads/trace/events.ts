@@ -160,8 +160,7 @@ const processDetector = (): ((field: Unknown) => boolean) => {
   return ([name, value]) => {
     if (left-- <= 0) return false;
     if (!Number.isInteger(value)) return soundsLike("process", name);
-    const sample = samples.get(name) ?? { values: new Set(), count: 0 };
-    samples.set(name, sample);
+    const sample = samples.getOrInsert(name, { values: new Set(), count: 0 });
     const { size } = sample.values.add(value);
     return (++sample.count > size && size > 1) || soundsLike("process", name);
   };

@@ -71,10 +71,9 @@ export class Names {
     if (isOperation) this.#operations.set(keyOf(theirs), f);
     if (outcomes.includes(ours)) this.#outcomes.set(keyOf(theirs), ours);
     if (!isField && f !== "delete") return;
-    const before = this.#fields.get(plainName(theirs)) ?? ours;
+    const before = this.#fields.getOrInsert(plainName(theirs), ours);
     if (before !== ours)
       throw new UsageError(`${this.spell(ours, theirs)}: it is also given for ${before}; give each field one meaning`);
-    this.#fields.set(plainName(theirs), ours);
   }
 
   /** Returns our name for a field, or "ignore". */

@@ -211,9 +211,7 @@ export class KvMachine implements Machine {
       invariant(!appends || value === null || typeof value === "string", "a key that is appended to holds strings");
       if (f !== "append") return this.#states.of(value);
       const text = value as string;
-      let number = numbers.get(text);
-      if (number === undefined) numbers.set(text, (number = this.#texts.push(text) - 1));
-      return -2 - number;
+      return -2 - numbers.getOrInsertComputed(text, () => this.#texts.push(text) - 1);
     });
     return new Int32Array(effects);
   }

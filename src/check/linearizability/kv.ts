@@ -34,14 +34,9 @@ export const kv: DescribedModel<HistoryOperation> = {
 
   projections(operations) {
     if (operations.every(isOnOneKey)) return [];
-    const byKey = new Map<string, KeyOperation[]>();
     // A mismatch with several conditions says nothing about any one of its keys.
     const definite = operations.filter((each) => !(each.f === "txn" && each.mismatch && conditionsOf(each).length > 1));
-    for (const step of definite.flatMap(stepsIn(operations))) {
-      const steps = byKey.get(step.key);
-      if (steps === undefined) byKey.set(step.key, [step]);
-      else steps.push(step);
-    }
+    const byKey = Map.groupBy(definite.flatMap(stepsIn(operations)), ({ key }) => key);
     return Array.from(byKey, ([key, operations]) => ({ key, operations }));
   },
 

@@ -19,15 +19,7 @@ const none = -1;
 export const partition = <Op extends Interval>(operations: readonly Op[], model: Model<Op>): Partition<Op>[] => {
   const numbers = new Map<string, number>();
   const parents: number[] = [];
-  const numberOf = (key: string): number => {
-    let number = numbers.get(key);
-    if (number === undefined) {
-      number = parents.length;
-      numbers.set(key, number);
-      parents.push(number);
-    }
-    return number;
-  };
+  const numberOf = (key: string): number => numbers.getOrInsertComputed(key, () => parents.push(parents.length) - 1);
   const rootOf = (number: number): number => {
     let at = number;
     while (parents[at] !== at) at = parents[at] = parents[parents[at]!]!;
@@ -44,12 +36,8 @@ export const partition = <Op extends Interval>(operations: readonly Op[], model:
   });
 
   const partitions = new Map<number, { keys: string[]; operations: Op[] }>();
-  for (const [key, number] of numbers) {
-    const root = rootOf(number);
-    const there = partitions.get(root);
-    if (there === undefined) partitions.set(root, { keys: [key], operations: [] });
-    else there.keys.push(key);
-  }
+  for (const [key, number] of numbers)
+    partitions.getOrInsert(rootOf(number), { keys: [], operations: [] }).keys.push(key);
   operations.forEach((operation, i) => {
     if (firstKeys[i] !== none) partitions.get(rootOf(firstKeys[i]!))!.operations.push(operation);
   });

@@ -115,9 +115,7 @@ export class StoreMachine implements Machine {
   kind(operation: number): number {
     const { keys, indexes } = this.#operations[operation]!;
     const text = keys.map((key, i) => `${key}:${this.#machines[key]!.kind(indexes[i]!)}`).join(" ");
-    const kind = this.#kinds.get(text) ?? this.#kinds.size;
-    this.#kinds.set(text, kind);
-    return kind;
+    return this.#kinds.getOrInsert(text, this.#kinds.size);
   }
 
   #hasPossibleStep(state: State, operation: number): boolean {

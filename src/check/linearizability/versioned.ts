@@ -78,9 +78,7 @@ export class VersionedMachine implements Machine {
     this.#effects = Int32Array.from(operations, (operation) => {
       const written = writtenBy(operation);
       if (written === undefined) return refused;
-      const text = textOfStored(written);
-      if (!numbers.has(text)) numbers.set(text, this.#states.push(written) - 1);
-      return numbers.get(text)!;
+      return numbers.getOrInsertComputed(textOfStored(written), () => this.#states.push(written) - 1);
     });
   }
 

@@ -56,11 +56,7 @@ function* act(walk: Walk, random: Random, { requests, crashes, cuts, excludes }:
   const waiting = new Set(flights.filter(() => mayWait && random.unit() < old));
   const share = mayWait ? [0, 0, 0.1, 0.2][random.below(4)]! : 0;
   const late = new Map<number, boolean>();
-  const isLate = (flight: Flight): boolean => {
-    const type = typeOf(flight);
-    if (!late.has(type)) late.set(type, random.unit() < share);
-    return late.get(type)!;
-  };
+  const isLate = (flight: Flight): boolean => late.getOrInsertComputed(typeOf(flight), () => random.unit() < share);
 
   const asked = clients.reduce((sum, client) => sum + client.requests, 0);
   if (asked < requests && random.below(2) === 0) yield requestOf(walk, random, random.below(clients.length), actor);

@@ -130,9 +130,8 @@ export class RestClients {
   }
 
   #show(gateway: SimulatedGateway, entries: readonly Entry[]): void {
-    const shown = this.#shown.get(gateway) ?? new Map<string, number>();
+    const shown = this.#shown.getOrInsert(gateway, new Map());
     for (const { key, revision } of entries) shown.set(key, Math.max(revision, shown.get(key) ?? 0));
-    this.#shown.set(gateway, shown);
   }
 
   /** Simultaneous transactions on the same keys must cost about as much as the same ones in turn. */

@@ -68,22 +68,19 @@ export class Estimates {
   #formsOf(entrant: Entrant, lost: number, leader: number): Forms {
     const { use, protocol } = entrant;
     const index = (lost + 1) * this.#regions.length + leader;
-    if (!this.#forms.has(entrant)) this.#forms.set(entrant, []);
-    return (this.#forms.get(entrant)![index] ??= this.#viewsOf(spreadOf(this.plan, use), lost, leader).map(
+    return (this.#forms.getOrInsert(entrant, [])[index] ??= this.#viewsOf(spreadOf(this.plan, use), lost, leader).map(
       ({ trip, distances }) => ({ trip, form: protocol.closedForm!(distances, use.options) }),
     ));
   }
 
   #viewsOf(whole: Spread, lost: number, leader: number) {
-    const key = `${whole.ask} ${lost} ${leader}`;
-    if (!this.#views.has(key)) {
+    return this.#views.getOrInsertComputed(`${whole.ask} ${lost} ${leader}`, () => {
       const topology =
         lost === none ? whole.topology : (this.#topologies[lost] ??= this.#without(this.#regions[lost]!, whole));
       const spread = { ...whole, topology, leader };
       const viewFrom = (site: number) => ({ trip: clientTrip(spread, site), distances: distancesFrom(spread, site) });
-      this.#views.set(key, clientSites(topology, spread.replicas).map(viewFrom));
-    }
-    return this.#views.get(key)!;
+      return clientSites(topology, spread.replicas).map(viewFrom);
+    });
   }
 
   /** The clients get sites of their own, because those of the lost region may be the only ones. */

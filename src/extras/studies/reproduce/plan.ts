@@ -53,12 +53,7 @@ export const planReproduction = async (
   cwd: string,
 ): Promise<PlannedReproduction> => {
   const works = new Map<string, Work>();
-  const once = (key: unknown, make: () => Work): Work => {
-    const text = JSON.stringify(key);
-    const work = works.get(text) ?? make();
-    works.set(text, work);
-    return work;
-  };
+  const once = (key: unknown, make: () => Work): Work => works.getOrInsertComputed(JSON.stringify(key), make);
   const runWork = (plan: Plan, service: boolean): Work =>
     once(plan.typed, () => ({ kind: "run", job: { index: works.size, plan, run: runsOf(plan)[0]! }, service }));
   const electionWork = (plan: Plan, rttMs: number, trials: number, limitMs: number): Work =>

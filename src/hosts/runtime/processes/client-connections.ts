@@ -49,8 +49,7 @@ export class ClientConnections implements OwnConnections {
 
   connect(node: number, client: number): void {
     if (this.#isClosed || this.#links.has(node, client)) return;
-    const key = this.#keyOf(node, client);
-    if (!this.#waiting.has(key)) this.#waiting.set(key, new FrameQueue());
+    this.#waiting.getOrInsertComputed(this.#keyOf(node, client), () => new FrameQueue());
     this.#dialWaiting();
   }
 

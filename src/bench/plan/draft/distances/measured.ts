@@ -110,11 +110,8 @@ export class Measured {
 
   /** Returns the number of a site in any spelling, and adds it if it is new. May throw a `UsageError`. */
   site(name: string, location: Location): number {
-    const known = this.#numbers.get(name);
-    if (known !== undefined) return known;
-    const number = this.#numbers.get(spelled(name, this.sites) ?? "") ?? this.addSite(name, location);
-    this.#numbers.set(name, number);
-    return number;
+    const find = (): number => this.#numbers.get(spelled(name, this.sites) ?? "") ?? this.addSite(name, location);
+    return this.#numbers.getOrInsertComputed(name, find);
   }
 
   /** Adds a measurement. Throws a `UsageError` if it is invalid. */
