@@ -251,3 +251,9 @@ test.each([
   const jobs = simulate.mock.calls.flatMap(([some]) => some);
   expect(jobs.filter((job) => job.run.seed === plan.seed)).toHaveLength(times * candidates.length);
 });
+
+test("the heading has the number of all clients where sites have shares", async () => {
+  const plan = await planFor({ protocol: ["raft"], sites: `${regions}@us-east-1+us-east-1+eu-west-1`, clients: "5" });
+  const ranking = { ...(await byClosedForm(plan, ["log"])), results: [template] };
+  expect(rankSummary([plan], ranking, Infinity).text).toContain("5 clients per share, 15 clients in total");
+});
