@@ -93,7 +93,7 @@ export function unmeasurable(measure: Metric, runs: readonly RunResult[], ratio:
   const isGuessed = runs.some(({ costs }) => costs?.unmeasured);
   if (!isGuessed && errorOfCosts(runs) === 0) return null;
   const share = Math.max(...runs.map((run) => cpuShareOf(measure, run)));
-  // Costs must not rank a protocol for which they are only the mean of other protocols' costs.
+  // Costs must not rank a protocol for which they are only those of other protocols, even of its base.
   if (isGuessed && share > mostly) return "unmeasured";
   return Math.max(ratio, 1 / ratio) - 1 < share * errorOfCosts(runs) ? "costs" : null;
 }
