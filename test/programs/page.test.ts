@@ -87,6 +87,7 @@ test("its buttons crash, pause, cut, heal and change members", async () => {
   await shows(2, "down");
   await press("remove replica 3");
   await page.getByRole("alert").getByText("the new members 0,2 have no quorum").waitFor();
+  expect(await page.getByRole("alert").textContent()).toMatch(/reachable$/);
   await press("force the change");
   await press("restart replica 2");
   await shows(3, "spare");
@@ -97,7 +98,7 @@ test("its buttons crash, pause, cut, heal and change members", async () => {
   expect(oddities).toEqual([]);
 });
 
-test("Enter sends the request that the form shows", async () => {
+test("Enter writes in the field of the value, and otherwise sends the request that the form shows", async () => {
   const service = await Service.start("-p raft --replicas 1 --spares 0 --data enter --timeout 60s".split(" "), folder);
   onTestFinished(() => service.stop());
   await service.ask("PUT", "/v1/kv/config", "precious");
@@ -129,12 +130,24 @@ test("Enter sends the request that the form shows", async () => {
   await press("read");
   expect(await enter("Key", "greeting")).toBe(`curl -X PUT -d first ${greeting}`);
   await answers('"revision":4');
+  await press("read");
+  await answers("first");
+  expect(await enter("Value", "second")).toBe(`curl -X PUT -d second ${greeting}`);
+  await answers('"revision":5');
+  await press("read");
+  await answers("second");
+  await page.getByLabel("Value").press("Enter");
+  await answers('"revision":6');
   expect(sent).toEqual([
     ["PUT", greeting, "first"],
     ["GET", greeting, null],
     ["GET", config, null],
     ["PUT", config, "first"],
     ["PUT", greeting, "first"],
+    ["GET", greeting, null],
+    ["PUT", greeting, "second"],
+    ["GET", greeting, null],
+    ["PUT", greeting, "second"],
   ]);
   expect(oddities).toEqual([]);
 });

@@ -15,6 +15,10 @@ const maxSamples = 120;
 const updateInterval = 250;
 /** All peers have reported their links to a replica this many ms after it has connected. */
 const linkLag = 600;
+/** If an update is this many ms late, this process was suspended, and the replicas could not report to it. */
+const suspendedAfter = 750;
+/** After a suspension, the replicas' rates still include it for this many ms. */
+const rateLag = 1500;
 
 /** What the monitor needs to know in addition to the replicas' reports. */
 export interface Surroundings {
@@ -69,7 +73,7 @@ export interface ClusterView {
 export class Monitor {
   readonly overview: Overview;
   readonly surroundings: Surroundings;
-  /** Each replica's latest report, its time, and the time of the first one on this connection. */
+  /** Each replica's latest report, its time, and the time of the first one on this connection. The times are from `#now`. */
   readonly #latest: ({ readonly state: ReplicaState; readonly at: number; readonly since: number } | null)[];
   readonly #samples: Sample[] = [];
   readonly #timers = [
@@ -77,6 +81,10 @@ export class Monitor {
     setInterval(() => this.update(), updateInterval).unref(),
   ];
   #failedBefore = 0;
+  #ranAt = performance.now();
+  #resumedAt = -Infinity;
+  /** The total time for which this process was suspended, in ms. */
+  #suspended = 0;
   #members: Members;
   /** The leader of the highest ballot that any replica has reported. */
   #leader: { readonly replica: ReplicaId; readonly ballot: number } | null = null;
@@ -89,11 +97,11 @@ export class Monitor {
   }
 
   record(replica: ReplicaId, state: ReplicaState): void {
-    const at = performance.now();
+    const at = this.#now();
     const before = this.#latest[replica] ?? null;
     const isConnected = before !== null && before.at > -Infinity;
     if (isConnected && this.#latest.every((other) => state.executedCommands > (other?.state.executedCommands ?? 0)))
-      this.overview.availability.progressed(at);
+      this.overview.availability.progressed(performance.now());
     this.#latest[replica] = { state, at, since: isConnected ? before.since : at };
     if (state.changes > this.#members.changes) this.#members = state;
     if (state.led === null || state.led <= (this.#leader?.ballot ?? -1)) return;
@@ -146,9 +154,9 @@ export class Monitor {
     const seen = replicas.map(({ replica, reachable, reaches }) => ({
       process: this.surroundings.processOf(replica),
       reaches: reachable ? reaches : null,
-      isNew: performance.now() - (this.#latest[replica]?.since ?? 0) < linkLag,
+      isNew: this.#now() - (this.#latest[replica]?.since ?? 0) < linkLag,
     }));
-    const waited = this.surroundings.waited();
+    const waited = Math.min(this.surroundings.waited(), this.#now() - this.#resumedAt);
     this.overview.update(seen, { members: this.members, leader: this.#leader === null ? undefined : leader, waited });
   }
 
@@ -157,12 +165,25 @@ export class Monitor {
     this.overview.end();
   }
 
+  /** Reads a clock that stands still while this process is suspended. */
+  #now(): number {
+    const now = performance.now();
+    const late = now - this.#ranAt - updateInterval;
+    this.#ranAt = now;
+    if (late > suspendedAfter) {
+      this.#suspended += late;
+      this.#resumedAt = now - this.#suspended;
+    }
+    return now - this.#suspended;
+  }
+
   #current(replica: ReplicaId): ReplicaState | null {
     const latest = this.#latest[replica] ?? null;
-    return latest !== null && performance.now() - latest.at < silentAfter ? latest.state : null;
+    return latest !== null && this.#now() - latest.at < silentAfter ? latest.state : null;
   }
 
   #sample(): void {
+    if (this.#now() - this.#resumedAt < rateLag) return;
     const sampled = this.surroundings.sampled();
     if (sampled.every((each) => each.#latest.every((latest) => latest === null))) return;
     const states = sampled.flatMap((each) => each.#latest.flatMap((_, replica) => each.#current(replica) ?? []));

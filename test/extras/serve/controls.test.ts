@@ -1,18 +1,11 @@
 /** Which steps of a service become events, and how long the page shows a refusal. No replica runs. */
 import { EventEmitter } from "node:events";
-import { registerHooks } from "node:module";
 import { expect, onTestFinished, test, vi } from "vitest";
 import raft from "../../../protocols/raft/index.ts";
 import { majorities } from "../../../src/cluster/faults/quorums.ts";
 import { ClusterMonitor } from "../../../src/extras/serve/cluster-monitor.ts";
 import { Controls } from "../../../src/extras/serve/controls.ts";
-
-/** Loads the page's state, with the two libraries that the service provides under the page's own path. */
-const loadSession = () => {
-  const libraries = { "./htm.js": "htm", "./preact.js": "preact" };
-  const hooks = registerHooks({ resolve: (name, context, next) => next(libraries[name] ?? name, context) });
-  return import("../../../src/extras/serve/page/session.js").finally(() => hooks.deregister());
-};
+import { loadScript } from "./page-script.ts";
 
 const ignore = () => {};
 
@@ -82,12 +75,11 @@ test.each([
     Response.json({ message, ...details }, { status: 409 }),
     ...polls.map((changing) => Response.json({ replicas: [], changing })),
   ];
-  vi.stubGlobal("sessionStorage", { getItem: () => null });
   vi.stubGlobal("fetch", async () => replies.shift());
   onTestFinished(() => void vi.unstubAllGlobals());
-  const { act, poll, session } = await loadSession();
+  const { act, poll, session } = await loadScript("session.js");
   const shown = [];
-  session.changed = () => shown.push(session.refusal === message);
+  session.changed = () => shown.push(`${session.refusal}, or ?force=true` === message);
   await act("POST", "v1/cluster/steps", { add: 3 });
   while (replies.length > 0) await poll();
   expect(shown).toEqual(polls);

@@ -1,11 +1,15 @@
 /** What the dashboard says about a cluster, and the requests that it sends. All times are given. */
-import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { firstReplicas } from "../../../src/sdk/core/ids.ts";
 import { majorities } from "../../../src/cluster/faults/quorums.ts";
 import { Availability } from "../../../src/extras/serve/availability.ts";
+import { liveEnv } from "../../../src/extras/serve/gateway/env.ts";
+import { Links } from "../../../src/extras/serve/gateway/links.ts";
+import { Monitor } from "../../../src/extras/serve/monitor.ts";
 import { Overview } from "../../../src/extras/serve/overview.ts";
 import { Refusal } from "../../../src/extras/serve/refusal.ts";
 import { Traffic } from "../../../src/extras/serve/traffic.ts";
+import { loadScript } from "./page-script.ts";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -89,6 +93,76 @@ test("the overview names each replica's condition, and lists an outage with its 
     "serving again after 2.0 s",
     "replica 0 has ended",
   ]);
+});
+
+test("the headline does not say that members without a quorum are serving", async () => {
+  const { stateOf } = await loadScript("headline.js");
+  const availability = new Availability(majorities);
+  availability.progressed(0);
+  const at = (now, links) => ({ ...availability.assess(now, observed(links, 0)), outageSince: null });
+  const [before, after] = [at(0, "1 0 x"), at(100, "- x x")];
+  const partitioned = { ...before, groups: [before, { ...after, name: "manager" }], ranges: [{ partition: 0 }] };
+  expect([before, after, partitioned].map((cluster) => stateOf({ cluster })[1])).toEqual([
+    "Serving, 2 of 3 members",
+    "No quorum, 1 of 3 members",
+    "No quorum in manager",
+  ]);
+});
+
+/** Returns a function that lets so many ms pass on both clocks, while no timer fires. */
+const suspender = () => {
+  let skipped = 0;
+  const now = performance.now.bind(performance);
+  const clock = vi.spyOn(performance, "now").mockImplementation(() => now() + skipped);
+  onTestFinished(() => clock.mockRestore());
+  return (ms) => {
+    skipped += ms;
+    vi.setSystemTime(Date.now() + ms);
+  };
+};
+
+describe("a suspension of the service", () => {
+  test("is no fault of a replica, and leaves a gap in the charts", async () => {
+    const { gaps } = await loadScript("charts.js");
+    const suspend = suspender();
+    let [executedCommands, writtenAt] = [0, 0];
+    const waited = () => performance.now() - writtenAt;
+    const surroundings = { quorums: majorities, processOf: () => "running", waited, requests: null };
+    const monitor = new Monitor(3, { members: 7, changes: 0 }, { ...surroundings, sampled: () => [monitor] });
+    const serve = (seconds, replicas) => {
+      for (let turn = 0; turn < 4 * seconds; turn++) {
+        vi.advanceTimersByTime(250);
+        const state = { executedCommands: ++executedCommands, reaches: 7, led: null, rate: 10, latency: null };
+        for (const replica of replicas) monitor.record(replica, state);
+        writtenAt = performance.now();
+      }
+    };
+    const start = Date.now() / 1000;
+    serve(3, [0, 1, 2]);
+    suspend(7500);
+    serve(3, [0, 1, 2]);
+    expect([monitor.overview.events, monitor.overview.summary.state]).toEqual([[], "serving"]);
+    const plot = { data: [monitor.view.samples.map(({ time }) => time)], valToPos: (time) => time - start };
+    expect(gaps(plot, 1, 0, 0, [])).toEqual([[expect.closeTo(3), expect.closeTo(12.5)]]);
+
+    suspend(7500);
+    serve(3, [0, 1]);
+    expect(monitor.overview.events.map(({ text }) => text)).toEqual(["replica 2 does not reply"]);
+  });
+
+  test("does not count as the silence after which a connection is reopened", () => {
+    const suspend = suspender();
+    const abort = vi.fn<() => void>();
+    const env = { ...liveEnv, connect: () => ({ dial() {}, abort }) };
+    const links = new Links({ replicas: [{}], loads: [], spares: 0, initialLeader: 0 }, env);
+    links.send = () => {};
+    vi.advanceTimersByTime(1000);
+    suspend(60_000);
+    vi.advanceTimersByTime(9000);
+    expect(abort).not.toHaveBeenCalled();
+    vi.advanceTimersByTime(2000);
+    expect(abort).toHaveBeenCalled();
+  });
 });
 
 describe("the light load", () => {

@@ -42,6 +42,7 @@ export class Links extends EventEmitter<LinkEvents> implements EndpointListener 
   readonly #stopPolling: Cancel;
   #stateShape: ReturnType<typeof stateShapeOf> | undefined;
   #isFlushing = false;
+  #polledAt = Infinity;
 
   constructor(config: ClusterConfig, env = liveEnv) {
     super();
@@ -150,6 +151,9 @@ export class Links extends EventEmitter<LinkEvents> implements EndpointListener 
   }
 
   #poll(): void {
+    // If this process was suspended, it has asked for nothing, so the silence is not the replicas' fault.
+    if (this.env.now() - this.#polledAt > silentAfter) this.#linkedAt.fill(this.env.now());
+    this.#polledAt = this.env.now();
     for (const replica of this.replicas) {
       const silence = this.env.now() - Math.max(this.#lastHeard[replica]!, this.#linkedAt[replica]!);
       if (silence > reconnectAfter) this.#endpoint.abort(replica, "silent");

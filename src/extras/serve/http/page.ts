@@ -27,7 +27,7 @@ export interface About {
 
 const own = (name: string): string => new URL(`../page/${name}`, import.meta.url).href;
 
-const scripts = ["page.js", "session.js", "replicas.js", "charts.js", "keys.js", "groups.js"];
+const scripts = ["page.js", "session.js", "replicas.js", "charts.js", "keys.js", "groups.js", "headline.js"];
 
 const files: Readonly<Record<string, readonly [url: string, type: string]>> = {
   "/": [own("index.html"), "text/html"],

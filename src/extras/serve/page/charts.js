@@ -79,9 +79,17 @@ const loneValues = (plot, series) => {
   return [...values.keys()].filter((i) => values[i] !== null && (values[i - 1] ?? values[i + 1] ?? null) === null);
 };
 
+/** Returns the gaps of a line in px. Samples are a second apart, unless the service was suspended between them. */
+export const gaps = (plot, _series, _first, _last, ofNulls) => {
+  const [times] = plot.data;
+  const xOf = (time) => plot.valToPos(time, "x", true);
+  const pauses = times.flatMap((time, i) => (time - times[i - 1] > 2 ? [[xOf(times[i - 1]), xOf(time)]] : []));
+  return [...ofNulls, ...pauses].sort(([a], [b]) => a - b);
+};
+
 const lineOf = ({ colour }) => {
   const stroke = () => colourOf(colour);
-  return { stroke, width: 2, points: { show: false, filter: loneValues, size: 5, fill: stroke } };
+  return { stroke, width: 2, gaps, points: { show: false, filter: loneValues, size: 5, fill: stroke } };
 };
 
 /**

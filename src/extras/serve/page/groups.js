@@ -3,6 +3,8 @@ import { html, inject, may, session } from "./session.js";
 
 export const isOut = ({ outageSince }) => outageSince !== null;
 export const isDegraded = ({ state, connected, members }) => state === "serving" && connected.length < members;
+/** A group counts as serving until its last commands have been reported, and a flexible quorum may even go on. */
+export const lacksQuorum = ({ state, connected, quorum }) => state === "serving" && connected.length < quorum;
 
 const select = (group) => {
   session.selected = group;
@@ -38,7 +40,7 @@ const Group = ({ shown, index }) => {
   const tone = isOut(shown) ? "outage" : isDegraded(shown) ? "degraded" : state;
   return html`<tr>
     <th scope="row"><button class=${index === session.selected ? "primary" : ""} aria-pressed=${index === session.selected} onClick=${() => select(index)}>${name}</button></th>
-    <td class=${tone}>${state.replace("-", " ")}</td>
+    <td class=${tone}>${lacksQuorum(shown) ? "no quorum" : state.replace("-", " ")}</td>
     <td>${connected.length} of ${members}</td>
     <td>${leader === null ? "–" : `replica ${leader}`}</td>
     <td>${manager ? `map version ${mapVersion}` : own.length === 0 ? "none" : own.map((each) => html`<${Range} key=${each.range} shown=${each} />`)}</td>

@@ -21,7 +21,11 @@ export class Keys extends Component {
   state = { method: "PUT", key: "greeting", value: "hello", isOpen: false, reply: null };
 
   render(_, { key, value, isOpen, reply }) {
-    const field = (name) => (event) => this.setState({ [name]: event.target.value });
+    const typeKey = ({ target }) => this.setState({ key: target.value });
+    // Enter in the field of the value always writes, so typing there shows that request.
+    const typeValue = ({ target }) => this.setState({ value: target.value, method: "PUT" });
+    const writeOnEnter = (event) =>
+      void (event.key === "Enter" && !event.isComposing && !disabled && this.#send(event, "PUT"));
     const writes = session.cluster.role !== "read";
     const method = writes ? this.state.method : "GET";
     // One request at a time leaves the browser's few connections to the polls and the buttons.
@@ -32,10 +36,10 @@ export class Keys extends Component {
     return html`<section class="keys">
       <h2>${writes ? "Write and read a key" : "Read a key"}</h2>
       <form>
-        <label>Key <input required value=${key} onInput=${field("key")} autocapitalize="off" spellcheck=${false} /></label>
+        <label>Key <input required value=${key} onInput=${typeKey} autocapitalize="off" spellcheck=${false} /></label>
         ${
           writes &&
-          html`<label>Value <input value=${value} onInput=${field("value")} autocapitalize="off" /></label>
+          html`<label>Value <input value=${value} onInput=${typeValue} onKeyDown=${writeOnEnter} autocapitalize="off" /></label>
           ${button("PUT", "write")}`
         }
         ${button("GET", "read")}

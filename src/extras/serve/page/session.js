@@ -117,7 +117,9 @@ export const act = async (method, path, step) => {
   try {
     const response = await request(path, { method, body: JSON.stringify(step) });
     const reply = await response.json();
-    refuse(response.ok ? "" : reply.message, reply.forceable ? { path, step } : null, reply.changing);
+    // The page has a button for this parameter.
+    const message = reply.message?.replace(", or ?force=true", "");
+    refuse(response.ok ? "" : message, reply.forceable ? { path, step } : null, reply.changing);
   } catch {
     // The poll shows that the service is gone.
   }
