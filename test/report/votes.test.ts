@@ -33,7 +33,7 @@ test("the story has each vote, and each result that a client accepted", () => {
 
 test("the diagram labels them", () => {
   const caption = { title: "Optimist", seed: 1, conditions: "", finding: null, replay: "", isMinimal: true };
-  const page = spacetimePage(run, caption);
+  const [page] = /<svg class="diagram".*?<\/svg>/s.exec(spacetimePage(run, caption));
   expect(page.match(/>replica \d votes on /g)).toHaveLength(votes(run.events).length);
   expect(page.match(/>c\d accepts: /g)).toHaveLength(accepted(run.events).length);
   expect(page).not.toContain("no-op");

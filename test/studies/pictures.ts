@@ -49,9 +49,10 @@ export const pictures: Record<string, (target: string, folder: string) => Promis
     const [right, wrong] = diff.text.split("\n").map((line) => line.slice(1));
     writeFileSync(join(folder, "synod.ts"), pageAt("docs/examples/synod.ts").text.replace(right, wrong));
     runFrom("write-a-protocol.md", "short", folder);
-    await inBrowser(pathToFileURL(join(folder, "results/fuzz/synod-1.html")).href, 1.5, (page) =>
-      page.locator("svg.diagram").first().screenshot({ path: target }),
-    );
+    await inBrowser(pathToFileURL(join(folder, "results/fuzz/synod-1.html")).href, 1.5, async (page) => {
+      await page.addStyleTag({ content: ".frame { width: fit-content; background: none; }" });
+      await page.locator(".frame").first().screenshot({ path: target });
+    });
   },
 
   "serve.png": async (target, folder) => {

@@ -42,7 +42,7 @@ export const saveDiagram = (
   const page = spacetimePage(run, {
     title: protocol,
     seed,
-    conditions: `${clusterOf(kept)}, ${run.clients} clients, ${conditionsOf(kept)}`,
+    conditions: `${clusterOf(kept)}, ${conditionsOf(kept)}`,
     finding: failures[0]?.finding ?? null,
     replay: replay({ seed, limits }),
     isMinimal: "walk" in kept && kept.walk.short === true,

@@ -13,6 +13,8 @@ export interface Scene {
   readonly lanes: readonly Lane[];
   /** The position of each of those, in px from the left. */
   readonly xs: readonly number[];
+  /** If this is true, the lanes stand close together and have short names, to leave room for the labels on a phone. */
+  readonly isNarrow: boolean;
   /** The width of the margin. */
   readonly gutter: number;
   /** The width of the margin and all lanes. */
@@ -45,10 +47,8 @@ const ofFaults = new Set<TraceEvent["type"]>(["fault", "crashed", "started"]);
 export const top = 56;
 /** The width of the margin with and without faults. */
 const gutters = { faults: 130, none: 76 };
-/** The window of a small laptop. */
-export const windowWidth = 1036;
 /** The room in px for a replica's line and its name. */
-const replicaWidth = 96;
+const replicaWidths = { wide: 96, narrow: 24 };
 
 /** The indexes of the events of each step of the story. */
 export type Steps = readonly (readonly number[])[];
@@ -57,8 +57,9 @@ export type Steps = readonly (readonly number[])[];
 export const sceneOf = (
   run: TracedRun,
   steps: Steps,
-  focus?: ReadonlySet<number>,
-  labelsDecisions = focus !== undefined,
+  focus: ReadonlySet<number> | undefined,
+  labelsDecisions: boolean,
+  isNarrow: boolean,
 ): Scene => {
   const { events, replicas } = run;
   const causes = causesOf(events, replicas);
@@ -97,7 +98,7 @@ export const sceneOf = (
   const from = events[first]?.at ?? 0;
   const faulty = bandsOf(run).some((band) => band.until >= from && band.from <= until);
   const gutter = faulty ? gutters.faults : gutters.none;
-  const { lanes, xs, width } = layoutOf(run, involved, gutter);
+  const { lanes, xs, width } = layoutOf(run, involved, gutter, isNarrow);
   const y = (index: number): number => {
     if (index < first) return top + 8;
     if (index >= end) return axis.height - 8;
@@ -108,6 +109,7 @@ export const sceneOf = (
     axis,
     lanes,
     xs,
+    isNarrow,
     gutter,
     width,
     labelsAt: width + (numbers.size === 0 ? 0 : Math.ceil(boldAdvance(`${steps.length}.`, 12)) + 8),
@@ -183,15 +185,20 @@ export const executesMore = (events: readonly TraceEvent[], index: number): bool
 };
 
 /** Lays out one site after another, each with its clients and then its replica. */
-const layoutOf = ({ replicas, clientNames = [] }: TracedRun, involved: ReadonlySet<Lane>, gutter: number) => {
-  const clientWidth = Math.ceil(Math.max(20, ...clientNames.map((name) => advance(name, 13)))) + 6;
+const layoutOf = (
+  { replicas, clientNames = [] }: TracedRun,
+  involved: ReadonlySet<Lane>,
+  gutter: number,
+  isNarrow: boolean,
+) => {
+  const clientWidth = Math.ceil(Math.max(20, ...clientNames.map((name) => advance(name, 13)))) + (isNarrow ? 0 : 6);
   const lanes = [...involved]
     .filter((lane) => lane >= 0)
     .sort((a, b) => (a % replicas) - (b % replicas) || Number(a < replicas) - Number(b < replicas) || a - b);
   const xs: number[] = [];
   let width = gutter;
   for (const lane of lanes) {
-    const room = lane < replicas ? replicaWidth : clientWidth;
+    const room = lane < replicas ? replicaWidths[isNarrow ? "narrow" : "wide"] : clientWidth;
     xs[lane] = Math.round(width + room / 2);
     width += room;
   }

@@ -1,10 +1,14 @@
 /** The CSS of the space-time diagram, which is added to the report's, and the styles of its arrows. */
 export const diagramStyle = `
 body { max-width: none; }
-.diagram { max-width: none; font-size: 12px; }
-.wider { max-height: 94vh; overflow: auto; }
-.diagram .name { font-size: 13px; font-weight: 600; }
-.diagram .client-name { font-weight: 400; fill: #595959; }
+/* A diagram scrolls in a frame of its own, so that the names of its lanes stay above it. */
+.frame { max-height: 94svh; overflow: auto; }
+.diagram, .names { display: block; max-width: none; font-size: 12px; }
+.names { position: sticky; top: 0; background: white; }
+.on-narrow { display: none; }
+@media screen and (max-width: 600px) { .on-wide { display: none; } .on-narrow { display: block; } }
+.name { font-size: 13px; font-weight: 600; }
+.client-name { font-weight: 400; fill: #595959; }
 .up { stroke: #1a1a1a; stroke-width: 2; }
 .down { stroke: #b00020; stroke-width: 2; stroke-dasharray: 2 5; }
 .client-line { stroke: #d0d0d0; }
@@ -28,7 +32,8 @@ body { max-width: none; }
 .diagram path.leader { stroke: #d0d0d0; stroke-width: .6; }
 .violation path { stroke: #b00020; stroke-width: 1.5; opacity: .4; }
 .violation text, .step { font-weight: 700; }
-.violation :focus { outline: none; }
+/* The page opens with the violation at the bottom of the window, below what led to it. */
+.violation [autofocus] { outline: none; scroll-margin: calc(94svh - 3rem) 0 2rem; }
 .time { fill: #595959; font-variant-numeric: tabular-nums; }
 .tick { stroke: #8a8a8a; }
 .gap rect { fill: #f4f4f4; }
@@ -36,12 +41,12 @@ body { max-width: none; }
 .legend { border: 1px solid var(--line); display: flex; flex-wrap: wrap; gap: .2rem 1.2rem; font-size: 13px; }
 .legend svg { margin: 0 .3rem; }
 .key { font-size: 13px; color: var(--muted); }
-@media print { .wider { max-height: none; } .diagram { max-width: 100%; max-height: none; } .legend input { display: none; } }
+@media print { .frame { max-height: none; overflow: visible; } .diagram, .names { position: static; max-width: 100%; } .legend input { display: none; } }
 `;
 
-// Okabe and Ito's palette, and two of Tol's colours. Labels have their arrows' colours, so these differ from the
-// lighter ones of the figures. There is one more dash pattern, so a colour repeats with another pattern.
-const colours = ["#0072B2", "#D55E00", "#009E73", "#CC79A7", "#E69F00", "#56B4E9", "#882255", "#332288"];
+// The hues of Okabe and Ito's palette, and two of Tol's colours. Labels have their arrows' colours, so each has a
+// contrast of at least 4.5 on white. There is one more dash pattern, so a colour repeats with another pattern.
+const colours = ["#0072B2", "#BF4F00", "#007D5B", "#B0457F", "#8C6A00", "#1F7C8C", "#882255", "#332288"];
 const dashes = [[], [7, 3], [2, 2], [9, 3, 2, 3], [4, 2], [14, 3], [9, 3, 2, 3, 2, 3], [2, 5], [6, 7]];
 
 /** Returns the style of the arrows of a type of message. */

@@ -1,9 +1,14 @@
 import { describe, expect, test } from "vitest";
 import { messageText } from "../../../src/report/spacetime/labels.ts";
-import { spacetimePage, type Caption } from "../../../src/report/spacetime/page.ts";
+import { spacetimePage as bothLayouts, type Caption } from "../../../src/report/spacetime/page.ts";
 import { numberedSteps, storyOf } from "../../../src/report/spacetime/story.ts";
+import { arrowStyle } from "../../../src/report/spacetime/style.ts";
 import type { TracedRun, TraceEvent } from "../../../src/hosts/sim/trace.ts";
 import { checkTitle } from "../../../src/report/verdict.ts";
+
+/** Returns the page without its layout for phones. */
+const spacetimePage = (run: TracedRun, caption: Caption): string =>
+  bothLayouts(run, caption).replaceAll(/<div class="[^"]*on-narrow">.*?<\/div>/gs, "");
 
 const caption: Caption = {
   title: "chatter",
@@ -77,6 +82,14 @@ describe("a space-time diagram", () => {
     expect(count(page, /class="message client"/g)).toBe(2);
   });
 
+  test.each([0, 1, 2, 3, 4, 5, 6, 7])("has a contrast of at least 4.5 in the labels of message type %i", (index) => {
+    const [red, green, blue] = Array.from(
+      Uint8Array.fromHex(arrowStyle(index).colour.slice(1)),
+      (byte) => ((byte / 255 + 0.055) / 1.055) ** 2.4,
+    );
+    expect(1.05 / (0.2126 * red + 0.7152 * green + 0.0722 * blue + 0.05)).toBeGreaterThanOrEqual(4.5);
+  });
+
   test("tells operations and executions by what they do, escaped", () => {
     expect(page).toContain("0.0 put k=&#60;v&#62; #1");
     expect(page).not.toContain("<v>");
@@ -135,7 +148,7 @@ describe("a space-time diagram", () => {
       detail: "",
     }));
     const text = spacetimePage(runOf([...put, ...violations]), { ...caption, isMinimal });
-    expect(count(text, /autofocus/g)).toBe(1);
+    expect(count(text, / autofocus/g)).toBe(1);
     expect(/ autofocus>.*failed check: ([^<]*)/.exec(text.split("<details>")[0])[1]).toBe(checkTitle("ledger"));
   });
 
