@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { renderReport } from "../../src/report/index.ts";
+import { spacetimePage } from "../../src/report/spacetime/page.ts";
 import { resultOf, run, sourceOf } from "../report/fixture.ts";
 import { browserOfFile } from "../support/browser.ts";
 import { sampled } from "../support/wide.ts";
@@ -101,4 +102,36 @@ test("after Back, a protocol whose box is not ticked is hidden", async () => {
   await page.goBack();
   await expect.poll(() => page.locator(".protocols input:not(:checked)").count()).toBe(1);
   await expect.poll(() => figure.locator('[data-series="Protocol A"]:visible').count()).toBe(0);
+});
+
+test("at 320 px a list of regions without spaces is broken in any paragraph", async () => {
+  const page = await opened(320);
+  const regions = ["us-east-1", "us-west-2", "eu-west-1", "ap-northeast-1", "ap-southeast-2"];
+  const list = regions.map((region) => `<span class="flag">${region}</span>`).join(",");
+  await page.locator("body").evaluate((body, text) => body.insertAdjacentHTML("beforeend", text), `<p>${list}</p>`);
+  expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(320);
+});
+
+test.each([
+  [320, ["r0", "r1", "r2"]],
+  [1280, ["replica 0", "replica 1", "replica 2"]],
+])("at %i px a long diagram opens with the names of its lanes and both decisions", async (width, names) => {
+  const events = [
+    ...Array.from({ length: 90 }, (_, at) => ({ at, lane: at % 3, type: "noted", note: "leader", value: at })),
+    ...[1, 2].map((lane) => ({ at: 90, lane, type: "decided", position: 0, command: `${lane}.1`, attributes: null })),
+    { at: 90, lane: 2, type: "violated", check: "agreement", detail: "" },
+  ];
+  const finding = { kind: "agreement", detail: "" };
+  const caption = { title: "", seed: 1, conditions: "", finding, replay: "", isMinimal: true };
+  const page = await browser().newPage({ viewport: { width, height: 568 } });
+  await page.setContent(spacetimePage({ replicas: 3, clients: 0, events }, caption));
+  await page.locator(".violation :focus").waitFor();
+  const inView = await page.locator(".name:visible, .label:visible").evaluateAll((texts) =>
+    texts.flatMap((text) => {
+      const { left, right, top, bottom } = text.getBoundingClientRect();
+      const ends = [left + 2, right - 2].map((x) => document.elementFromPoint(x, (top + bottom) / 2));
+      return ends.every((end) => end === text) ? text.textContent : [];
+    }),
+  );
+  expect(inView).toEqual(expect.arrayContaining([...names, "replica 1 decides 1.1", "replica 2 decides 2.1"]));
 });

@@ -14,6 +14,9 @@ export interface Medium {
 
 export const screen = { paper: false, width: 490, height: Infinity, part: 0, stretch: 60 } satisfies Medium;
 
+/** A phone has the layout of a paper's column, but at any length, so it may show only one panel at a time. */
+export const isPhone = ({ paper, height }: Medium): boolean => paper && height === Infinity;
+
 /** Returns the height of each of `rows` plots that stand above each other and need `least` px. */
 export const stretched = (least: number, rows: number, { stretch = 0 }: Medium): number => least + stretch / rows;
 

@@ -2,7 +2,7 @@
 import type { TopLevelSpec } from "vega-lite";
 import type { Series } from "../series/setting.ts";
 import { boldRatio, lookUp, spoken, wrap } from "./labels.ts";
-import { type Medium, partOf, stretched } from "./medium.ts";
+import { isPhone, type Medium, partOf, stretched } from "./medium.ts";
 import type { axisOver } from "./value-axis.ts";
 
 type Axis = ReturnType<typeof axisOver>;
@@ -65,7 +65,7 @@ export function panels(rows: readonly object[], grid: Grid, medium: Medium, plot
     resolve: {
       scale: { x: ownAxis === undefined ? "shared" : "independent", y: "shared" },
       // A shared axis would also be drawn below the empty places of the last row.
-      ...(shown.length % columns !== 0 && { axis: { x: "independent" } }),
+      ...((isPhone(medium) || shown.length % columns !== 0) && { axis: { x: "independent" } }),
     },
   };
   return { body: body as TopLevelSpec, parts };

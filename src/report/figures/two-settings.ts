@@ -13,7 +13,7 @@ import { valueNamed } from "../series/spoken.ts";
 import { sweepPoints, titleOf, valuesIn } from "../series/sweep-points.ts";
 import { groupedBars } from "./grouped-bars.ts";
 import { hover, spreadText } from "./hover.ts";
-import type { Medium } from "./medium.ts";
+import { isPhone, type Medium } from "./medium.ts";
 import { boundsNote } from "./sweep-lines.ts";
 import { axisTitle, frame, pooled } from "./theme.ts";
 import { axisOver, rangeOf } from "./value-axis.ts";
@@ -49,7 +49,16 @@ export function twoSettings(measure: Measure, whole: Setting, medium: Medium): T
   const y = axisOver("median", axisTitle(measure, setting), range, measure.share ? "~%" : ",~r");
   const tip = hover("datum.x + ', ' + datum.series", spreadText("median", "low", "high", measure.unit, measure.share));
   // In a paper, this makes room for four protocols in one figure.
-  const chart = { sharesLabels: medium.paper, series, groups, labels: groups, title: null, y, tip, extras: [] };
+  const chart = {
+    sharesLabels: medium.paper && !isPhone(medium),
+    series,
+    groups,
+    labels: groups,
+    title: null,
+    y,
+    tip,
+    extras: [],
+  };
   const { body, parts } = groupedBars(bars, chart, medium);
   const most = Math.max(...bars.map(({ runs }) => runs));
   const subject = `${measure.title} by ${titleOf(grouping, whole.runs)} and ${titleOf(colouring, whole.runs)}`;

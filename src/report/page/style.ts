@@ -12,7 +12,7 @@ export const style = `
 }
 * { box-sizing: border-box; }
 body { margin: 1rem auto; padding: 0 1.5rem; max-width: 84rem; color: var(--ink); background: var(--paper);
-  font: 15px/1.5 Inter, Helvetica, Arial, sans-serif; }
+  font: 15px/1.5 Inter, Helvetica, Arial, sans-serif; overflow-wrap: break-word; }
 h1 { font-size: 1.5rem; line-height: 1.25; margin: 0 0 .5rem; overflow-wrap: anywhere; }
 h2 { font-size: 1.15rem; margin: 2.2rem 0 .7rem; }
 h3 { font-size: 1rem; margin: 1.2rem 0 .3rem; }

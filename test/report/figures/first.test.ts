@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { decidingMetrics } from "../../../src/bench/result/metric.ts";
 import { toSvg } from "../../../src/report/figures/draw.ts";
 import { metaOf } from "../../../src/report/figures/figures.ts";
+import { drawNarrow } from "../../../src/report/page/narrow.ts";
 import { mean } from "../../../src/sdk/core/lists.ts";
 import { simulation } from "../../support/kinds.ts";
 import { figuresOf, resultOf, run, sectionsOf, sourceOf } from "../fixture.ts";
@@ -106,6 +107,19 @@ test("panels share their axes, even if one has a fifth of the other's throughput
   const svg = await toSvg(spec);
   expect(svg.match(/>0</g)).toHaveLength(1);
   expect(svg).toMatch(/>16-byte values<.*>4 KiB values</s);
+});
+
+test("on a phone, each panel has the labels of its horizontal axis", simulation, async () => {
+  const { result } = sweep({ conflict: [0, 0.5, 1] }, () => [run(0), run(1)]);
+  const figures = figuresOf(sourceOf(result));
+  const svg = await drawNarrow(figures.find(({ name }) => name === "latency-cdf-by-conflict"));
+  expect(svg.match(/>percentile</g)).toHaveLength(3);
+});
+
+test("all panels of bars have grid lines, and the last has the labels of the axis", simulation, async () => {
+  const [{ spec }] = figuresOf(sweep({ mix: ["a", "b"] }, () => [run(0), run(1)], "throughput"));
+  const svg = await toSvg(spec);
+  expect([svg.match(/role-axis-grid/g).length, svg.match(/>0</g).length]).toEqual([2, 1]);
 });
 
 test("a protocol that stopped serving has no bar, and says so", () => {
