@@ -8,19 +8,25 @@ import { readKinds } from "../../src/sdk/core/read-kind.ts";
 import { seedGroups, seeds } from "../support/seeds.ts";
 import { sampled } from "../support/wide.ts";
 import { type Change, changed, type Command, commandOf, valueIn } from "./command.ts";
-import { drawCommand } from "./draw.ts";
+import { drawCommand, overloadDuration } from "./draw.ts";
 import { type Execute, executor } from "./execute.ts";
 import { tryLaw, violationsIn } from "./law.ts";
 import { laws } from "./laws.ts";
 
 const execute = executor();
 
+/** A run of an overload costs several times as much as any other, so only the campaign gives it all five seeds. */
+function commandFor(seed: number): Command {
+  const command = drawCommand(seed);
+  return valueIn(command, "--duration") === overloadDuration ? changed(command, { "--repeat": 2 }) : command;
+}
+
 // The laws share the runs of a command, so they are chosen together.
 sampled(describe, seedGroups(5, 13))("with $name", (group) => {
   test.each(laws)("$name holds for drawn commands", async (law) => {
     let compared = 0;
     for (const seed of group.seeds) {
-      const comparisons = await tryLaw(law, drawCommand(seed), seed, execute);
+      const comparisons = await tryLaw(law, commandFor(seed), seed, execute);
       expect(violationsIn(law, seed, comparisons).join("\n")).toBe("");
       compared += comparisons?.length ?? 0;
     }

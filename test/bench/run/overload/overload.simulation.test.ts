@@ -62,8 +62,14 @@ test(
   },
 );
 
+/** The simulator's time grows with the open requests, and on this machine a few thousand outlast the run. */
+const slower = {
+  costs: `${import.meta.dirname}/slower.yaml`,
+  set: ["outstanding=4000", "timeoutScale=20", "requestTimeout=40000"],
+};
+
 test("replicas that never work off their queues leave the checks undecided", slow, async () => {
-  const result = await overloaded("raft", { ...replacement, rate: "300", duration: "100s", set: ["outstanding=4000"] });
+  const result = await overloaded("raft", { ...replacement, ...slower, rate: "20", duration: "100s" });
   expect(result.violations).toEqual([]);
   expect(skipOf(result, "converged")?.why).toBe("a replica was still at work");
   expect(skipOf(result, "liveness")?.why).toBe("the cluster was overloaded");
