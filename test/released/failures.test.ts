@@ -34,8 +34,10 @@ it("the case with transactions would leave its recording under revision 6", simu
   expect(divergenceOf(kept, replayed.kept)).toMatch(/^the requests differ/);
 });
 
-// Revision 7 changes only how the time in a network card is rounded.
+// Revision 3 gives the clients' traffic the conditions of links, and revision 7 changes how the time in a card is rounded.
 it.each([
+  ["revision-2/fragile-time-4.json", 3],
+  ["revision-3/fragile-time-4.json", 2],
   ["1.4.0/fragile-narrow-48.json", 7],
   ["revision-7/fragile-narrow-48.json", 6],
 ])("%s would fail at another time under revision %i", simulation, async (file, revision) => {

@@ -6,6 +6,7 @@ import { Writer } from "../../src/sdk/core/bytes.ts";
 import { decode } from "../../src/sdk/core/codec.ts";
 import { operationsOf } from "../../src/sdk/core/request.ts";
 import { decodeCall } from "../../src/sdk/core/transaction-calls.ts";
+import { isRenewal } from "../../src/cluster/engine/generations.ts";
 import { moveCall, moveKey } from "../../src/cluster/engine/move-calls.ts";
 import { Layout } from "../../src/cluster/group/layout.ts";
 import { createEngine } from "../../src/cluster/group/replica.ts";
@@ -13,7 +14,7 @@ import { isMerged } from "../../src/sdk/core/command.ts";
 import { partsOf } from "../../src/sdk/core/merged.ts";
 import { call as etcdCall, etcdKey } from "../../src/cluster/machines/etcd/calls.ts";
 import { call as serviceCall, serviceKey } from "../../src/cluster/machines/service/calls.ts";
-import { createServiceMachine } from "../../src/cluster/machines/service/machine.ts";
+import { createServiceMachine, rosterKey } from "../../src/cluster/machines/service/machine.ts";
 import { decodePhase } from "../../src/cluster/machines/service/phases.ts";
 import { readCluster } from "../../src/bench/plan/cluster/cluster-file.ts";
 import { loadReplicated } from "../../src/hosts/plugins/machine.ts";
@@ -45,10 +46,16 @@ const operationsIn = (value) => {
 const callsIn = (operation): string[] => {
   const { type, key, value } = operation;
   if (operation.call !== undefined) return ["machine command"];
-  if (decodeCall(operation) !== null) return [`transaction ${decodeCall(operation).call.type}`];
+  const call = decodeCall(operation)?.call;
+  if (call !== undefined) return [`transaction ${call.type}`, ...(call.ticket?.renewals ? ["renewal of a lock"] : [])];
+  if (isRenewal(operation)) return ["renewal of sessions"];
+  if (key === rosterKey) return ["list of gateways"];
   if (type !== "swap") return [];
   if (key === moveKey) return [`move ${decode(moveCall, value).type}`];
-  if (key === etcdKey) return decode(etcdCall, value).requests.map((request) => `etcd ${request.type}`);
+  if (key === etcdKey) {
+    const { version = 1, requests } = decode(etcdCall, value);
+    return [`etcd call ${version}`, ...requests.map((request) => `etcd ${request.type}`)];
+  }
   if (key !== serviceKey) return [];
   if (decodePhase(value) !== null) return [`phase ${decodePhase(value).type}`];
   const { idempotency } = decode(serviceCall, value);

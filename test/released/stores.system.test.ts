@@ -22,6 +22,7 @@ const others = [
   ["0.4.0/stores/pbft", "plain"],
   ["0.4.0/stores/tempo", "plain"],
   ["0.4.0/stores/swiftpaxos", "compacted"],
+  ["0.6.0/stores/etcd", "plain"],
 ];
 
 sampled(it, [...kept, ...others], (row) => kept.includes(row))(

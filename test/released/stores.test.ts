@@ -2,12 +2,14 @@
 import { cpSync, existsSync, globSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { records as abdRecords } from "../../protocols/abd/messages.ts";
 import { decode } from "../../src/sdk/core/codec.ts";
+import { expiryIn, Generations } from "../../src/cluster/engine/generations.ts";
 import { decodeMap, mapKey } from "../../src/cluster/group/range-map.ts";
 import { etcdOf, serviceOf } from "../../src/cluster/machines/service/machine.ts";
 import { operationOf, replyIn, textOf } from "../../src/cluster/machines/user/calls.ts";
+import { Roster } from "../../src/extras/serve/etcd/roster.ts";
 import { folderWith } from "../support/saved.ts";
 import dice from "./0.4.0/stores/machine/dice.mjs";
 import { journalsIn, restore } from "./restore.ts";
@@ -47,7 +49,7 @@ const stores = {
     compacted: ["header keys", "snapshot 3"],
   },
   "0.4.0/stores/etcd": {
-    plain: ["call 3", ...all("etcd", "put deleteRange txn compact grant revoke keepAlive expire")],
+    plain: ["call 3", "etcd call 1", ...all("etcd", "put deleteRange txn compact grant revoke keepAlive expire")],
     compacted: ["snapshot 5"],
   },
   "0.4.0/stores/full-etcd": { plain: all("etcd", "put deleteRange compact"), compacted: ["snapshot 5"] },
@@ -63,6 +65,14 @@ const stores = {
   "0.4.0/stores/transactions": {
     plain: all("transaction", "writeV1 prepareV1 decide resolve close"),
     compacted: ["snapshot 4"],
+  },
+  "0.6.0/stores/etcd": {
+    plain: ["journal 4", "etcd call 2", "renewal of sessions", "list of gateways"],
+    compacted: ["journal 4", "snapshot 5"],
+  },
+  "0.6.0/stores/waiting": {
+    plain: ["journal 4", "renewal of a lock", ...all("transaction", "write prepare")],
+    compacted: ["journal 4", "snapshot 4"],
   },
 };
 
@@ -165,24 +175,53 @@ describe.each(["plain", "compacted"] as const)("%s", simulation, (form) => {
     expect(status).toMatchObject({ revision: response.revision, isFull: true, size: 300 + "accepted".length });
   });
 
+  it("etcd's calls of version 2 have left the changes that clients read", async () => {
+    const name = "0.6.0/stores/etcd";
+    const { response } = linesOf(name, "told.jsonl").findLast(({ response: { found } }) => found !== undefined);
+    const etcd = (await restored(name)).groups[0][0].machine.etcd;
+    const bounds = { minModified: 0, maxModified: 0, minCreated: 0, maxCreated: 0 };
+    const asked = { key: "\0", end: "\0", limit: 0, revision: 0, order: 0, target: 0, ...bounds };
+    const { revision, found } = etcd.read({ type: "range", ...asked });
+    expect([revision, etcd.status.compacted]).toEqual([response.revision, 4]);
+    expect(found.map((each) => ({ ...each, value: textOf(each.value), lease: Number(each.lease) }))).toMatchObject(
+      response.found,
+    );
+  });
+
+  it("the list of gateways names the one that wrote the store", async () => {
+    const { machine } = (await restored("0.6.0/stores/etcd")).groups[0][0];
+    const roster = new Roster((operation) => Promise.resolve(machine.read(operation)));
+    await roster.update((entries) => entries, 0);
+    expect(roster.entries).toEqual([{ url: "http://127.0.0.1:23001", homes: [0] }]);
+  });
+
+  it("the sessions are in the generation that the gateway began", async () => {
+    const spy = vi.spyOn(Generations.prototype, form === "plain" ? "apply" : "install");
+    onTestFinished(() => spy.mockRestore());
+    await restore(unpacked("0.6.0/stores/etcd"));
+    expect(expiryIn(spy.mock.contexts.at(-1).expiry)).toBe(1);
+  });
+
   it("ABD's registers have the acknowledged writes", async () => {
     const [record] = (await restored("0.4.0/stores/abd")).groups[0][0].compacted();
     expect(asObject(decode(abdRecords, record).registers)).toEqual(lastWrites("0.4.0/stores/abd"));
   });
 
-  it("lists have exactly the appends that committed, in the order that readers saw", async () => {
-    const name = "0.4.0/stores/transactions";
-    const lists = contentOf(machinesOf((await restored(name)).groups)[0]);
-    const { append, r: reads } = Object.groupBy(
-      acknowledged(name).flatMap(({ value }) => value),
-      ([f]) => f,
-    );
-    const elements: string[] = Object.entries(lists).flatMap(([key, list]) =>
-      list.match(/\S+ /g).map((each) => `${key} ${each}`),
-    );
-    expect(elements.sort()).toEqual(append.map(([, key, element]) => `${key} ${element}`).sort());
-    expect(reads.filter(([, key, seen]) => seen !== null && !lists[key].startsWith(seen))).toEqual([]);
-  });
+  it.each(["0.4.0/stores/transactions", "0.6.0/stores/waiting"])(
+    "%s: lists have exactly the appends that committed, in the order that readers saw",
+    async (name) => {
+      const lists = contentOf(machinesOf((await restored(name)).groups)[0]);
+      const { append, r: reads } = Object.groupBy(
+        acknowledged(name).flatMap(({ value }) => value),
+        ([f]) => f,
+      );
+      const elements: string[] = Object.entries(lists).flatMap(([key, list]) =>
+        list.match(/\S+ /g).map((each) => `${key} ${each}`),
+      );
+      expect(elements.sort()).toEqual(append.map(([, key, element]) => `${key} ${element}`).sort());
+      expect(reads.filter(([, key, seen]) => seen !== null && !lists[key].startsWith(seen))).toEqual([]);
+    },
+  );
 
   it("a user's machine has the times and random numbers that it replied with", async () => {
     const name = "0.4.0/stores/machine";

@@ -115,6 +115,12 @@ const writesOnThree = {
   nodes: ["replica-0", "replica-1", "replica-2"],
 };
 
+const appends = {
+  cluster: { ...single, partitions: [{}, { from: "r001/" }], manager },
+  nodes: ["replica-0", "manager-0"],
+  run: "--workload list-append --set keys=3 --set crossGroup=0.5 --read-by snapshot",
+};
+
 export const scripts = {
   ...Object.fromEntries(ordering.map((protocol) => [protocol, failover(protocol)])),
   chain: failover("chain", { options: { keep: 0.01 } }),
@@ -201,9 +207,7 @@ export const scripts = {
     nodes: ["replica-0", "replica-1", "replica-2"],
   },
   "curp-fast": { ...writesOnThree, cluster: { ...writesOnThree.cluster, protocol: "curp" } },
-  transactions: {
-    cluster: { ...single, partitions: [{}, { from: "r001/" }], manager },
-    nodes: ["replica-0", "manager-0"],
-    run: "--workload list-append --set keys=3 --set crossGroup=0.5 --read-by snapshot --clients 2 --rate 25 --duration 1s",
-  },
+  transactions: { ...appends, run: `${appends.run} --clients 2 --rate 25 --duration 1s` },
+  // So many transactions overlap that some wait for a lock, and renew their tickets.
+  waiting: { ...appends, run: `${appends.run} --clients 6 --set think=50 --duration 1s` },
 };

@@ -1,0 +1,1 @@
+{"name":"waiting","protocol":"raft","options":{"trim":1},"loads":["127.0.0.1:23007"],"durability":"fsync","replicas":["127.0.0.1:23006"],"partitions":[{},{"from":"r001/"}],"manager":{"replicas":["127.0.0.1:23005"],"options":{"trim":1}}}
