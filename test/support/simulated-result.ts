@@ -10,7 +10,7 @@ const environment = environmentNow("none");
 /** A verdict must not depend on how busy the machine is, so the checker never reaches its time limit. */
 const stoppedClock = () => 0;
 
-/** Simulates one run of the plan in this thread. `onProgress` is called after each virtual second. */
+/** Simulates one run of the plan in this thread. `onProgress` is called once, after the first virtual second. */
 export const simulatedResult = async (
   plan: Plan,
   onProgress = () => {},

@@ -28,7 +28,7 @@ const fileOf = (name, content) => {
   return join(folder, name);
 };
 
-/** Runs in this thread. `onProgress` is called after each virtual second. */
+/** Runs in this thread. `onProgress` is called once, after the first virtual second. */
 const run = async (flags, onProgress = () => {}) => {
   const plan = await planOf(
     flagsOf({ topology: "even-20ms", replicas: "3", duration: "1s", warmup: "500ms", ...flags }),
