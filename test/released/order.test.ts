@@ -51,7 +51,7 @@ describe.each([
       const open = () => Journal.open(settings, { durable() {}, failed: expect.unreachable });
       open().journal.close();
       expect(bytes[8]).toBe(version);
-      expect(readFileSync(file).subarray(0, bytes.length).equals(bytes.with(8, 6))).toBe(true);
+      expect(readFileSync(file).subarray(0, bytes.length).equals(bytes.with(8, 7))).toBe(true);
       const again = open();
       expect(Buffer.concat(again.records).equals(Buffer.concat(records))).toBe(true);
       expect(await new Promise((resolve) => again.journal.rewrite(records, resolve))).toBe(true);

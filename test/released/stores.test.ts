@@ -27,6 +27,7 @@ const stores = {
   "formats/call-2": { plain: ["call 2", "digest prefixed"], compacted: ["snapshot 3"] },
   "formats/journal-5": { plain: ["journal 5"], compacted: ["journal 5"] },
   "formats/journal-6": { plain: ["journal 6"], compacted: ["journal 6"] },
+  "formats/journal-7": { plain: ["journal 7"], compacted: ["journal 7"] },
   "formats/curp": withRecords("reported promised appended synchronized decided snapshot"),
   "formats/curp-fast": withRecords("witnessed"),
   "0.4.0/stores/abd": { plain: ["record stored"], compacted: ["record stored"] },
@@ -143,6 +144,7 @@ describe.each(["plain", "compacted"] as const)("%s", simulation, (form) => {
     "formats/snapshot-2",
     "formats/journal-5",
     "formats/journal-6",
+    "formats/journal-7",
     "formats/curp-fast",
     "0.4.0/stores/swiftpaxos-fast",
   ])("%s: every replica has the acknowledged writes", async (name) => {

@@ -1,6 +1,7 @@
 /**
  * The header of a journal, which says whose it is. Numbers are little-endian.
  *
+ *   version 7   as version 6, and the log of a layer may have commands without numbers, which version 6 would skip
  *   version 6   as version 5, and its starts have a progress and an origin, which version 5 would take for other replicas
  *   version 5   as version 4, and it has the numbers of starts (starts.ts), which an earlier version would drop
  *   version 4   as version 2 or 3, and its records may have merged commands or depend on an option. An earlier journal
@@ -17,7 +18,7 @@ import { differenceOf, withFormer, type FormerOptions, type Identity } from "./i
 
 const magic = Buffer.from("pxjournl");
 /** Raise this whenever the header or the records change their layout (format.ts) or gain a meaning. */
-const version = 6;
+const version = 7;
 /** From this version on, a journal may have been created with an earlier one. */
 const firstRaised = 4;
 /** Writing these bytes at the start of a journal raises it to this version. */

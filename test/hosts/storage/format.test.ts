@@ -166,7 +166,7 @@ describe("what is no journal of this replica is refused", () => {
     ["nothing", Buffer.alloc(0), {}, /^no journal of paxbench, or damaged at byte 0$/],
     ["half a header", file.subarray(0, 30), {}, /^no journal of paxbench/],
     ["something else", text(100), {}, /^no journal of paxbench/],
-    ["a later version's", withByte(file, 8, 7), {}, /^a journal of version 7; allowed: versions 1 to 6$/],
+    ["a later version's", withByte(file, 8, 8), {}, /^a journal of version 8; allowed: versions 1 to 7$/],
     ["a changed header's", withByte(file, 40, 0), {}, /^damaged at byte 0: the checksum of its header is wrong$/],
     [
       "another cluster's",

@@ -70,6 +70,6 @@ test("without partitions the header names no node, and records have no prefix", 
   await until(() => durable[0] === 1);
   const file = readFileSync(join(folder, "journal"));
   const header = file.toString("utf8", 32, 32 + file.readUInt32LE(16));
-  expect([file.readUInt32LE(8), header]).toEqual([6, JSON.stringify(identity)]);
+  expect([file.readUInt32LE(8), header]).toEqual([7, JSON.stringify(identity)]);
   expect(open(false).stored).toEqual([Buffer.from("plain")]);
 });

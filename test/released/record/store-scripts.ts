@@ -115,6 +115,12 @@ const writesOnThree = {
   nodes: ["replica-0", "replica-1", "replica-2"],
 };
 
+const emptyLayer = `import { addLayer } from "paxbench";
+import raft from "paxbench/protocols/raft";
+
+export default addLayer(raft, { name: "empty", title: "Empty", summary: "a test", papers: [], create: () => ({}) });
+`;
+
 const appends = {
   cluster: { ...single, partitions: [{}, { from: "r001/" }], manager },
   nodes: ["replica-0", "manager-0"],
@@ -199,6 +205,13 @@ export const scripts = {
   writes: { cluster: single, ...writes },
   "journal-5": writesOnThree,
   "journal-6": writesOnThree,
+  // In a closed loop, the clients' requests share commands, which then have as many keys as a numbered one.
+  "journal-7": {
+    ...writes,
+    cluster: { ...single, protocol: "./empty.mjs" },
+    prepare: (folder: string) => writeFileSync(join(folder, "empty.mjs"), emptyLayer),
+    run: "--conflict 0 --clients 6 --duration 150ms",
+  },
   abd: { cluster: { ...single, protocol: "abd", options: {} }, ...writes },
   // Only the clients of a run send to all replicas, as the fast path needs.
   "swiftpaxos-fast": {
