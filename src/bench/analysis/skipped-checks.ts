@@ -85,10 +85,16 @@ const reasonOf = (check: CheckName, run: RunResult) => {
 
 /**
  * Returns whether the load explains why a check had nothing to examine. It may have no read of a key that it writes, or no
- * write at all. But if writes were acknowledged, the replicas should have executed them, so the doubt remains.
+ * write at all. But if writes were acknowledged, the replicas should have executed them, so the doubt remains. It also
+ * remains if requests went unanswered, because those may be the ones that the check would have examined.
  */
-const isExplainedByLoad = (check: CheckName, { completed, throughputByOperation }: RunResult): boolean =>
-  completed > 0 && (check === "reads" || (ofWrites.includes(check) && throughputByOperation?.write === 0));
+const isExplainedByLoad = (
+  check: CheckName,
+  { completed, failed, unknown, throughputByOperation }: RunResult,
+): boolean =>
+  completed > 0 &&
+  failed + unknown === 0 &&
+  (check === "reads" || (ofWrites.includes(check) && throughputByOperation?.write === 0));
 
 const withoutQuorum = ({ faults }: RunResult): boolean => leftOpen(faults).some(({ cause }) => cause === "noQuorum");
 

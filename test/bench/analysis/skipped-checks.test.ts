@@ -36,6 +36,8 @@ test.each<readonly [string, string, Partial<RunResult>, readonly string[]]>([
   ["another system", "ledger", { external: true }, ["– ledger: not seen from outside"]],
   ["no reads", "reads", { unexamined: ["reads"] }, ["– reads: nothing to examine"]],
   ["no replies", "reads", { unexamined: ["reads"], completed: 0 }, ["? reads: nothing to examine"]],
+  ["reads that stayed open", "reads", { unexamined: ["reads"], unknown: 3 }, ["? reads: nothing to examine"]],
+  ["rejected writes", "ledger", { ...withoutExecutions(0), failed: 3 }, ["? ledger: nothing to examine"]],
   ["only reads beside the log", "ledger", withoutExecutions(0), ["– ledger: nothing to examine"]],
   ["writes that no follower executed", "ledger", withoutExecutions(5), ["? ledger: nothing to examine"]],
   [
