@@ -153,6 +153,12 @@ it("a further copy is made only for runs that no copy has, even if their version
   expect(filesIn(folder.earlier)).toEqual(first);
 });
 
+it("a copy gets the number after the highest", async () => {
+  const path = withoutLastRun(await finished());
+  for (const number of ["9", "10"]) mkdirSync(join(path, "earlier", number), { recursive: true });
+  expect((await begun(path)).earlier).toBe(join(path, "earlier/11"));
+});
+
 const suspended = (run) => ({ ...run, warnings: [{ rule: "suspended", detail: "for 9 s" }] });
 
 it("runs are kept if only runs/ or only result.json has them, or if they were disturbed", async () => {

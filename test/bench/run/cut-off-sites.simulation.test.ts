@@ -53,6 +53,13 @@ test.each(["leader-crash", "leader-isolated"])("the target of %s is cut off, and
   expect(run.sites[0].healthy).toBe(false);
 });
 
+test("if no replica serves, the sites of the crashed ones are not cut off", async () => {
+  const scenario = saved("name: loss\nsteps: [{ at: 1s, crash: 1 }, { at: 1s, crash: 2 }]", "loss.yaml");
+  const run = await simulated("raft", { replicas: "3", scenario, duration: "6s" });
+  expect(outageIn(run)).toMatchObject({ recovered: false });
+  expect(cutOffOf(run)).toEqual([]);
+});
+
 test("the wait of an old leader's clients depends on their timeout, so the longest wait leaves it out", async () => {
   const sites = "eu-north-1,eu-west-2,us-east-1,ap-southeast-1,sa-east-1";
   const waits = [];

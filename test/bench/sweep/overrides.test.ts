@@ -259,6 +259,9 @@ describe("flags never drop what a plan is about", () => {
     expectUsageError(swept(plan, typed), subject),
   );
 
+  test("a single replica is not enough to keep the axis of replicas", () =>
+    expectUsageError(swept(saved({ transport: "sim" }, { replicas: [1, 7] }), { topology: "epaxos5-aws-2020" }), "7"));
+
   test.each(["diskSync=1ms", "run.diskSync=1ms"])("%s gives an axis one value", async (setting) => {
     const { points } = await swept("three-zones", { protocol: ["raft"], set: [setting] });
     expect(points.map(({ plan }) => plan.harness.diskSync)).toEqual([1000]);

@@ -33,6 +33,13 @@ it.each([
   expect(excessOf(await planned(thousands, flags), plannedBytes) === null).toBe(fits);
 });
 
+it("points whose plans are larger than their results count with those", async () => {
+  const sweep = await planned(0.02, {});
+  const points = sweep.points.map((point) => ({ ...point, plan: { ...point.plan, replay: "x".repeat(100_000) } }));
+  expect(excessOf(sweep, 500_000)).toBeNull();
+  expect(excessOf({ ...sweep, points }, 500_000)).toContain("20 runs");
+});
+
 it("a larger sweep is refused before it has a folder, even as a shard", async () => {
   const cwd = folderWith();
   const sweep = { ...(await planned(16, thirteen)), shard: { part: 1, of: 4 } };

@@ -79,6 +79,16 @@ test("a replica that stops is named, and no other is asked after it", async () =
   await expect(saveReplica(clusterOf(["stops"]), 0, () => {})).rejects.toThrow("replica 0 has stopped");
 });
 
+test("a replica may be restarted with more memory after it has refused", async () => {
+  const cluster = clusterOf(["refuses", "refuses", "sends"]);
+  const { askForBackup } = cluster.store.questions;
+  cluster.store.questions.askForBackup = (replica, question) => {
+    if (replica === 1) cluster.links.emit("linked", 0, false);
+    return askForBackup(replica, question);
+  };
+  expect(await saveLatest(cluster, () => {})).toMatchObject({ replica: 2 });
+});
+
 test("if too many replicas refuse, the message has their reasons", async () => {
   const reasons = /replica 0 needs 300 MiB .* 200 MiB.*replica 1 could not allocate 300 MiB.*replica 2 needs/;
   const behaviours = ["refuses", "fails", "refuses"];
