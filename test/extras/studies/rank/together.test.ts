@@ -163,10 +163,11 @@ test("more seeds do not narrow the bounds of a throughput whose window may miss 
   expect(joined).toBeCloseTo(alone, 6);
 });
 
+const errorOfMean = ({ latencyMs, sampling }) => latencyMs.response.mean - sampling.mean[0];
+
 test("under packet loss, more seeds narrow the bounds of the mean, because their times add up", async () => {
   const flags = flagsOf({ sites: "us-east-1,eu-west-1,ap-northeast-1", set: ["packetLoss=0.01"] });
   const [plan] = await plansOf(flags, [], undefined, ".");
   const one = resultOf({ ...plan, duration: 10_000_000 }, { 100: 5000, 300: 5000 });
-  const below = ({ latencyMs, sampling }) => latencyMs.response.mean - sampling.mean[0];
-  expect(below(together([one, one, one, one])) / below(together([one, one]))).toBeCloseTo(Math.SQRT1_2, 2);
+  expect(errorOfMean(together([one, one, one, one])) / errorOfMean(together([one, one]))).toBeCloseTo(Math.SQRT1_2, 2);
 });
