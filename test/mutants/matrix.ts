@@ -118,7 +118,8 @@ export const matrix: { readonly [Check in CheckName]: Row<Check> } & Readonly<Re
   exactlyOnce: {
     check: "exactlyOnce",
     mutant: known("R-18"),
-    run: "-p multipaxos --clients 2 --set requestTimeout=15",
+    // Clients repeat their first requests, because they wait only four times this long until they have had a reply.
+    run: "-p multipaxos --clients 2 --set requestTimeout=3",
     fuzz: "-p multipaxos --partitions 1",
     except: inside,
   },
