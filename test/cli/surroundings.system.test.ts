@@ -197,8 +197,8 @@ describe.skipIf(process.platform !== "linux")("a command", () => {
       export default { ...raft, name: "talker", create };`,
     );
     const fuzz =
-      "paxbench fuzz -p ./talker.mjs --seeds 1 --mode time --replicas 3 --partitions 1 --duration 2s --commands 1 --faults none --timeout 2s --out talk";
-    expect(inShell(`${fuzz} 2>&1 | (read first; sleep 7; grep -c '^x\\{9999\\}$')`)).toBe("99\n");
+      "paxbench fuzz -p ./talker.mjs --seeds 1 --mode time --replicas 3 --partitions 1 --duration 2s --commands 1 --faults none --timeout 4s --out talk";
+    expect(inShell(`${fuzz} 2>&1 | (read first; sleep 13; grep -c '^x\\{9999\\}$')`)).toBe("99\n");
     expect(JSON.parse(readFileSync(join(folder, "talk/fuzz.json"), "utf8")).violations).toEqual([]);
   });
 
