@@ -243,5 +243,5 @@ test.each([
   ["process,type,f\n0,invoke,read", /^h:1: process,type,f is not an operation; allowed:/],
   [operation(0, 1, {}, {}), /Input has no Op/],
   [inTurn(["write", '["a" 1]'], ["cas", '["a" 1 2]']), /^h:3: cas has value .* \[key \[expected new\]\]$/],
-  ['{"meta": {}, "ops": [{"op": "get"}]}', /^h:1: has a list named ops; allowed: .* history, events or operations/],
+  ['{"meta": {}, "log": [{"op": "get"}]}', /^h:1: has a list named log; allowed: .* history, events or operations/],
 ])("a mistake is named: %#", (text, message) => expect(() => read(text)).toThrow(message));

@@ -283,3 +283,63 @@ test("a flag that marks timeouts is refused with the mapping that gives the righ
   expect(() => read([write, late]).history).toThrow(/success=TimedOut .*unknown=TimedOut/);
   expect(holds([write, late], { unknown: "TimedOut" })).toBe(true);
 });
+
+test("a flag that says whether a get found its key is refused with the mapping that shows a lost write", () => {
+  const records = flat(put("a"), { ...get("a"), present: true }, { op: "get", present: false });
+  expect(() => read(records)).toThrow(/found=present .*success=present /);
+  expect(holds(records, { found: "present" })).toBe(false);
+});
+
+/** Two writes and a read, with the given names for the operation and its times. */
+const whole = (seen: string, [op, call, back]: string[], [write, look] = ["put", "get"]): object[] =>
+  ["a", "b", seen].map((value, i) => ({
+    client: i,
+    [op!]: i < 2 ? write : look,
+    key: "k",
+    value,
+    [call!]: 10 * i + 1,
+    [back!]: 10 * i + 2,
+  }));
+
+test.each([
+  ["kind", "call_ns", "return_ns"],
+  ["op", "call_us", "return_us"],
+  ["type", "start_ms", "end_ms"],
+])("operations with %s, %s and %s need no mapping", (...names) =>
+  expect(["a", "b"].map((seen) => holds(whole(seen, names)))).toEqual([false, true]),
+);
+
+test.each<[string[], [string, string]]>([
+  [
+    ["kind", "t0", "t1"],
+    ["put", "get"],
+  ],
+  [
+    ["kind", "invoked_at", "completed_at"],
+    ["store", "fetch"],
+  ],
+])("operations with %j and %j are refused with the mapping of their times", (names, words) => {
+  const [call, back] = [names[1]!, names[2]!];
+  const records = whole("a", names, words);
+  expect(() => read(records)).toThrow(`allowed: --fields call=${call},`);
+  expect(holds(records, { call, return: back, put: words[0], get: words[1] })).toBe(false);
+});
+
+test("times in different units are not compared", () =>
+  expect(() => read(whole("a", ["kind", "call_ms", "return_ns"]))).toThrow(/^h:1: call is missing/));
+
+test("events with a kind stay events, although they have an op and two times", () => {
+  const records = whole("a", ["op", "start_ms", "end_ms"]).flatMap((record) => [
+    { ...record, kind: "begin", end_ms: 0 },
+    { ...record, kind: "finish" },
+  ]);
+  expect(() => read(records, "process=client")).toThrow("allowed: --fields type=kind,");
+  expect(holds(records, { process: "client", type: "kind", f: "op", invoke: "begin", ok: "finish" })).toBe(false);
+});
+
+test("a list named ops has the operations only if its object is the whole file", () => {
+  const records = flat(put("a"), get("b"));
+  expect(holds([{ seed: 7, ops: records }])).toBe(false);
+  expect(read(records.map((record) => ({ ...record, ops: [] }))).operations).toHaveLength(2);
+  expect(read([{ ops: 2, History: records }]).operations).toHaveLength(2);
+});
