@@ -1,11 +1,13 @@
-/** Stops a protocol that keeps setting a timer without delay, or answers each message with two. */
+/** Stops a protocol that keeps setting a timer without delay or answers each message with two, and retries that fill the memory. */
 import type { Violation } from "../../check/violation.ts";
 import { InvariantError } from "../../sdk/core/assert.ts";
-import type { Micros } from "../../sdk/core/ids.ts";
+import { second, type Micros } from "../../sdk/core/ids.ts";
 import type { World } from "./world.ts";
 
 /** The number of events between two checks for a flood. */
 export const floodCheckInterval = 64;
+
+const maxBytesInFlight = 2 ** 30;
 
 /** Ends a run whose messages or timers pile up without bound. */
 export class FloodError extends InvariantError {
@@ -28,7 +30,7 @@ export class FloodWatch {
 
   /** `events` is the number of events so far. */
   check(events: number): void {
-    const { queue, load, groups } = this.#world;
+    const { queue, load, groups, network, nodes } = this.#world;
     const { now } = queue;
     const size = queue.size - load.pendingTimers;
     if (now !== this.#instant) {
@@ -42,6 +44,11 @@ export class FloodWatch {
     const inOneInstant = 2 * maxPending + this.#sizeBefore;
     if (events - this.#eventsBefore > inOneInstant) {
       throw new InvariantError(`at ${now} µs time stands still: more than ${inOneInstant} events in one instant`);
+    }
+    // The open requests themselves may be that large, but they need only a few messages to each node.
+    if (network.bytesInFlight > maxBytesInFlight && size > 2 * nodes.length * load.generator.open) {
+      const problem = `after ${Math.floor(now / second)} s, over 1 GiB of messages wait for the network; lower the load`;
+      throw Object.assign(new FloodError(problem), { stack: "" }); // An overload is no bug, so a stack would mislead.
     }
     // One step may send any number of messages, as in a new leader's recovery, so only further growth counts.
     if (size <= maxPending) this.#flood = 0;

@@ -42,6 +42,7 @@ export class Sender {
       const inCards = network.cards && node.up ? network.passCards(this.#self, to, path, queue.now, bytes) : 0;
       const arrival = path.arrival(queue.now, bytes, inCards);
       const receiver = causes?.sendFrame(node, contents!, { to: node, queued: path.queued, arrival }) ?? node;
+      network.bytesInFlight += bytes;
       queue.push(arrival, receiver, kind, this.#self, session, frame);
     }
   }

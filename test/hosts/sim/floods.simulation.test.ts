@@ -1,6 +1,7 @@
 /** A protocol that multiplies events without end is told from one that has much to send at once. */
 // @module-tag simulation
 import {
+  bytes,
   defineProtocol,
   uint,
   union,
@@ -71,4 +72,33 @@ test("a timer of no delay that is set again and again is found, whatever is to c
 test("the timeouts that pausing clients leave in the queue are no flood", async () => {
   const flags = flagsOf({ replicas: "1", clients: "30", warmup: "0s", duration: "1500ms", set: ["think=0.05"] });
   expect((await simulatedResult(await planOf(flags, "."))).completed).toBeGreaterThan(250_000);
+});
+
+test("large messages that pile up are found long before their number is a flood", () => {
+  const large = union({ block: { data: bytes } });
+  const data = new Uint8Array(2 ** 20);
+  const protocol = defineProtocol({
+    ...asker(0, () => {}),
+    messages: large,
+    create: (env, effects) => ({
+      restore() {},
+      start: () => effects.setTimer("tick", 1000),
+      onRequest: (command) => effects.reject(command),
+      onMessage() {},
+      onTimer() {
+        effects.broadcast(env.others, { type: "block", data });
+        effects.setTimer("tick", 1000);
+      },
+      status: () => ({}),
+    }),
+  });
+  expect(() => simulateProtocol(protocol, { ...run, nicMbps: 100 })).toThrow(/1 GiB of messages/);
+});
+
+test("an overloaded run ends although retries go on filling the cards after its load", async () => {
+  const set = ["nicMbps=100", "valueBytes=65536"];
+  const flags = flagsOf({ clients: "400", scenario: "follower-crash", set });
+  const { unknown, warnings } = await simulatedResult(await planOf(flags, "."));
+  expect(unknown).toBeGreaterThan(1000);
+  expect(warnings.map(({ rule }) => rule)).toContain("lagging");
 });
