@@ -33,6 +33,7 @@ export type WarningRule =
   | "profiler"
   | "quorum"
   | "reads"
+  | "rejections"
   | "remains"
   | "scans"
   | "share"

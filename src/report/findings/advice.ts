@@ -7,12 +7,14 @@ import { capitalized } from "./words.ts";
 /** Returns one text for each distinct warning among the rules that `rulesOf` gives for each run. */
 export function adviceOn(series: readonly NamedRuns[], rulesOf: (run: RunResult) => readonly string[]): string[] {
   const runs = series.flatMap((one) => one.runs);
-  const all = runs.flatMap((run) =>
-    rulesOf(run).flatMap((rule) => {
-      const advice = adviceFor(rule, run);
+  const warnings = runs.flatMap((run) => rulesOf(run).map((rule) => ({ run, rule })));
+  const all = [...Map.groupBy(warnings, ({ rule }) => rule)].flatMap(([rule, own]) => {
+    const affected = own.map(({ run }) => run);
+    return affected.flatMap((run) => {
+      const advice = adviceFor(rule, run, affected);
       return advice === undefined ? [] : { run, advice };
-    }),
-  );
+    });
+  });
   return [...Map.groupBy(all, ({ advice }) => advice.join()).values()].map((own) => {
     const [problem, remedy] = own[0]!.advice;
     const affected = new Set(own.map(({ run }) => run));

@@ -170,3 +170,17 @@ test.each([
   const { kind, reason } = leadOf(a, b);
   expect(reason ?? kind).toBe(verdict);
 });
+
+test.each([
+  ["few rejections", { rejections: 100 }, "behind"],
+  ["many rejections", { rejections: 101 }, "rejections"],
+])("a slower series with %s", (_, changes, expected) => {
+  const sample = (id, own) =>
+    sampleOf(
+      throughputMeasure,
+      [0, 1, 2].map((seed) => run(id, { seed, ...own })),
+    );
+  const slow = sample(0, { throughputOpsPerSec: 100, completed: 1000, ...changes });
+  const { kind, reason } = leadOf(slow, sample(1, { throughputOpsPerSec: 200 }));
+  expect(reason ?? kind).toBe(expected);
+});
