@@ -49,15 +49,19 @@ export const fileDigests = async (
 ): Promise<{ files?: Record<string, string> }> => {
   const files: Record<string, string> = {};
   for (const [name] of filesOf(options)) {
-    const file = values[name] as string;
-    const stats = statSync(file, { throwIfNoEntry: false });
-    if (stats === undefined) continue;
-    const version = stats.isFile() ? `${file} ${stats.size} ${stats.ctimeMs}` : file;
-    // A pipe cannot be read again, so its content counts as unlike any other.
-    if (!digests.has(version)) digests.set(version, stats.isFile() ? hashOf(file) : Promise.resolve(randomUUID()));
-    files[name] = (await digests.get(version)!).slice(0, 8);
+    const digest = await fileDigest(values[name] as string);
+    if (digest !== undefined) files[name] = digest;
   }
   return Object.keys(files).length === 0 ? {} : { files };
+};
+
+export const fileDigest = async (file: string): Promise<string | undefined> => {
+  const stats = statSync(file, { throwIfNoEntry: false });
+  if (stats === undefined) return undefined;
+  const version = stats.isFile() ? `${file} ${stats.size} ${stats.ctimeMs}` : file;
+  // A pipe cannot be read again, so its content counts as unlike any other.
+  if (!digests.has(version)) digests.set(version, stats.isFile() ? hashOf(file) : Promise.resolve(randomUUID()));
+  return (await digests.get(version)!).slice(0, 8);
 };
 
 const hashOf = async (file: string): Promise<string> => {

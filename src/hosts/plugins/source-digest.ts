@@ -1,10 +1,10 @@
 /** Hashes a plug-in's source code, so that results from different versions of it can be told apart. */
 import { createHash } from "node:crypto";
-import { readFileSync, statSync } from "node:fs";
+import { readFileSync, realpathSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 
-const importedPath = /\b(?:from|import|require)\s*\(?\s*["'`](\.[^"'`\n]*)["'`]/g;
+const importedPath = /\b(?:from|import|require)\s*\(?\s*["'`](?:file:\/\/)?([./][^"'`\n]*)["'`]/g;
 /** The endings that `require` tries by itself. */
 const endings = ["", ".js", ".cjs", ".json", "/index.js"];
 
@@ -17,8 +17,9 @@ export const sourceDigest = (url: string): string => {
     if (statSync(file, { throwIfNoEntry: false })?.isFile() !== true) continue;
     const text = readFileSync(file, "utf8");
     hash.update(text);
+    const folder = dirname(realpathSync(file)); // Node follows a link before it resolves the imports.
     for (const [, path] of text.matchAll(importedPath))
-      for (const ending of endings) files.add(resolve(dirname(file), path! + ending));
+      for (const ending of endings) files.add(resolve(folder, path! + ending));
   }
   return hash.digest("hex").slice(0, 8);
 };

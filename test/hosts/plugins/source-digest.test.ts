@@ -1,9 +1,10 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, expect, test } from "vitest";
 import { sourceDigest } from "../../../src/hosts/plugins/source-digest.ts";
+import { folderWith } from "../../support/saved.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "digest-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -23,4 +24,14 @@ test("changes with a module's file and with what it imports by path, however far
   expect(digest()).not.toBe(first);
   write("c.ts", "1");
   expect(digest()).toBe(first);
+});
+
+test("follows an absolute path, and the imports beside the target of a link", () => {
+  const elsewhere = folderWith({ "real.ts": 'import "./near.ts";', "near.ts": "1" });
+  const links = folderWith();
+  symlinkSync(join(elsewhere, "real.ts"), join(links, "link.ts"));
+  write("index.ts", `import "${join(links, "link.ts")}";`);
+  const first = digest();
+  writeFileSync(join(elsewhere, "near.ts"), "2");
+  expect(digest()).not.toBe(first);
 });

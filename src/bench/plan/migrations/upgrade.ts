@@ -75,7 +75,7 @@ const withCurrentSplit = <T extends { readonly split?: string }>(stored: T): T =
 
 const upgradedProtocol = async (use: SystemUnderTest, plan: Plan): Promise<SystemUnderTest> => {
   const { replicas, cluster, typed } = plan;
-  if (!isProtocol(use)) return use;
+  if (!isProtocol(use)) return { ...use, source: use.source && sourceDigest(use.url) };
   if (cluster !== null) return declared({ ...use, options: { ...cluster.config.protocolOptions } }, replicas);
   const url = builtInUrlOf("protocol", use) ?? use.url;
   const protocol = await loadProtocol(url);
