@@ -9,8 +9,6 @@ export interface NodeCommand {
   readonly name: string;
   /** The program's path, and then its arguments. */
   readonly words: readonly string[];
-  /** The file that has the protocol's code: a program in the user's folder, or else the script of an interpreter. */
-  readonly code: string;
 }
 
 /** Quotes keep spaces inside a word, and have no escapes. */
@@ -41,7 +39,6 @@ export const nodeCommandOf = (spec: string, cwd: string): NodeCommand => {
   return {
     name: basename(main, extname(main)).replaceAll(/[^\w-]/g, "-"),
     words: [program, ...rest.map((word) => (isFile(word) ? resolve(cwd, word) : word))],
-    code: /^\.\.?\//.test(first) ? program : main,
   };
 };
 

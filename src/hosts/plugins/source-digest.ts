@@ -1,6 +1,6 @@
 /** Hashes a plug-in's source code, so that results from different versions of it can be told apart. */
 import { createHash } from "node:crypto";
-import { readFileSync, realpathSync, statSync } from "node:fs";
+import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 
@@ -14,7 +14,7 @@ export const sourceDigest = (url: string): string => {
   const files = new Set([fileURLToPath(url)]);
   for (const file of files) {
     // the set grows during the loop
-    if (statSync(file, { throwIfNoEntry: false })?.isFile() !== true) continue;
+    if (!existsSync(file) || !statSync(file).isFile()) continue;
     const text = readFileSync(file, "utf8");
     hash.update(text);
     const folder = dirname(realpathSync(file)); // Node follows a link before it resolves the imports.

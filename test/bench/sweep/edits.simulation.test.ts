@@ -55,7 +55,7 @@ test.each([...edits, ["mix.properties", { workload: "mix.properties" }, "recordc
   },
 );
 
-test("a sweep of another version is refused, unless all its runs will be repeated", async () => {
+test("a sweep of another version is refused only if it is finished", async () => {
   const cwd = folderWith();
   await swept(cwd, {}, (result) => ({ ...result, environment: { ...result.environment, paxbench: "3.0.0" } }));
   await expect(swept(cwd, {})).rejects.toThrow("3.0.0");
@@ -78,10 +78,12 @@ test.each(edits)("a run does not count if %s changes before or during it", async
   expect(runs).toBe(1);
 });
 
-test("the script of exec: counts as its code", async () => {
-  const cwd = folderWith({ "node.mjs": "" });
-  const given = { protocol: [`exec:${process.execPath} node.mjs`], transport: "tcp" };
+test("the script of exec: counts as its code, and its log does not", async () => {
+  const cwd = folderWith({ "node.mjs": "", "node.log": "" });
+  const given = { protocol: [`exec:${process.execPath} node.mjs --log node.log`], transport: "tcp" };
   const [job] = sweepJobs(await planIn(cwd, given));
+  writeFileSync(join(cwd, "node.log"), "started");
+  await expect(runOn({ run: () => Promise.reject(new Error("it ran")) }, job, {})).rejects.toThrow("it ran");
   writeFileSync(join(cwd, "node.mjs"), "// edited");
   await expect(runOn({}, job, {})).rejects.toThrow("node.mjs has changed");
 });

@@ -20,7 +20,7 @@ export interface PluginUse {
   readonly options: Readonly<Record<string, OptionValue>>;
   /** The defaults of its options. They are absent for an external system, and in a stored plan until it is upgraded. */
   readonly defaults?: Readonly<Record<string, OptionValue>>;
-  /** A digest of each file that an option names. It is absent if there are none. */
+  /** A digest of each file that an option names, or by their paths those of `exec:`. It is absent if there are none. */
   readonly files?: Readonly<Record<string, string>>;
   /** The titles that a workload gives to the values of its options. It is absent if there are none. */
   readonly titles?: Readonly<Record<string, string>>;

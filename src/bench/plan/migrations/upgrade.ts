@@ -18,6 +18,7 @@ import { liveWarmup, runDefaults, type RunFlags } from "../state/flags.ts";
 import { harnessOptions } from "../state/harness-options.ts";
 import { withPreload } from "../check/memory.ts";
 import { takesAsName, type Plan } from "../planned.ts";
+import { codeOf } from "../draft/systems.ts";
 import { declared } from "../draft/protocols.ts";
 import {
   declaredBy,
@@ -75,7 +76,7 @@ const withCurrentSplit = <T extends { readonly split?: string }>(stored: T): T =
 
 const upgradedProtocol = async (use: SystemUnderTest, plan: Plan): Promise<SystemUnderTest> => {
   const { replicas, cluster, typed } = plan;
-  if (!isProtocol(use)) return { ...use, source: use.source && sourceDigest(use.url) };
+  if (!isProtocol(use)) return use.files ? { ...use, ...(await codeOf(use.external!.command!)) } : use;
   if (cluster !== null) return declared({ ...use, options: { ...cluster.config.protocolOptions } }, replicas);
   const url = builtInUrlOf("protocol", use) ?? use.url;
   const protocol = await loadProtocol(url);
