@@ -4,44 +4,26 @@ import type { Job } from "../bench/run/job.ts";
 import { clusterKeyOf } from "../bench/run/warm-clusters.ts";
 import { shortestWarmup } from "../hosts/runtime/coordinator/warm-up-end.ts";
 import { second } from "../sdk/core/ids.ts";
-import { plural } from "../sdk/core/lists.ts";
+import { plural, sum } from "../sdk/core/lists.ts";
 
 /** Starting, checking and stopping a cluster takes about this many seconds on two cores. */
 const overhead = { inThreads: 1, inProcesses: 2.5 };
 /** This is the overhead and the warm-up of a run in processes that an earlier one has used. */
 const inWarmProcesses = 2;
 
-interface LiveRun {
-  /** Runs with the same key use the same processes; see `clusterKeyOf`. */
-  readonly key: string | null;
-  readonly inThreads: boolean;
-  readonly warmupMs: number;
-  readonly durationMs: number;
-}
-
-export function secondsOf(runs: readonly LiveRun[]): number {
-  const warm = new Set<string>();
-  return runs.reduce((total, { key, inThreads, warmupMs, durationMs }) => {
-    const isWarm = key !== null && warm.size === warm.add(key).size;
-    const start = warmupMs / 1000 + (inThreads ? overhead.inThreads : overhead.inProcesses);
-    return total + (isWarm ? inWarmProcesses : start) + durationMs / 1000;
-  }, 0);
-}
-
 /** Returns the seconds that the live ones of these jobs take on an idle machine. */
 export function plannedSeconds(jobs: readonly Job[]): number {
   const live = jobs.filter(({ plan }) => plan.transport !== "sim");
-  const automatic = shortestWarmup();
-  return secondsOf(
+  const [automatic, warm] = [shortestWarmup(), new Set<string>()];
+  return sum(
     live.map((job) => {
       const { plan, run } = job;
-      const warmup = plan.untilSteady ? Math.min(automatic, plan.warmup) : plan.warmup;
-      return {
-        key: plan.typed.paired === true ? clusterKeyOf(job) : null,
-        inThreads: plan.transport === "inproc",
-        warmupMs: (warmup + extraWarmupOf(plan, run)) / 1000,
-        durationMs: plan.duration / 1000,
-      };
+      const key = plan.typed.paired === true ? clusterKeyOf(job) : null;
+      if (key !== null && warm.size === warm.add(key).size) return inWarmProcesses + plan.duration / second;
+      const warmup = (plan.untilSteady ? Math.min(automatic, plan.warmup) : plan.warmup) + extraWarmupOf(plan, run);
+      return (
+        (warmup + plan.duration) / second + (plan.transport === "inproc" ? overhead.inThreads : overhead.inProcesses)
+      );
     }),
   );
 }
@@ -49,7 +31,7 @@ export function plannedSeconds(jobs: readonly Job[]): number {
 /** A file or a pipe gets no progress line, so a command announces a long wait. Nobody needs to be told of a short one. */
 export const isLongWait = (jobs: readonly Job[]): boolean => plannedSeconds(jobs) >= 60;
 
-export const roughly = (seconds: number): string =>
+const roughly = (seconds: number): string =>
   seconds < 95 ? `${10 * Math.max(1, Math.round(seconds / 10))} s` : `${Math.round(seconds / 60)} minutes`;
 
 /** Says how many runs there are, and how long they take. */

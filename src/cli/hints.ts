@@ -2,14 +2,11 @@
 import { parseList, parseNumber, spelled } from "../sdk/core/spelling.ts";
 import { millisecond } from "../sdk/core/ids.ts";
 import { parseDuration } from "../sdk/core/option.ts";
-import { isList, listsIn } from "../bench/sweep/lists.ts";
-import type { SweepFlags } from "../bench/sweep/overrides.ts";
+import { isList } from "../bench/sweep/lists.ts";
 import { harnessOptions } from "../bench/plan/state/harness-options.ts";
 import { builtInPlugin, listPlugins, loadProtocol, loadWorkload } from "../hosts/plugins/modules.ts";
 import { didYouMean } from "../sdk/text/did-you-mean.ts";
-import { withoutNotices } from "../sdk/text/notices.ts";
 import { quoted } from "../sdk/text/shell.ts";
-import { watchFlags, withoutFlags } from "../bench/plan/arguments.ts";
 import { valuesOfFlag } from "./built-in-names.ts";
 
 export type Flags = Readonly<Record<string, { readonly type: string; readonly helpValue?: unknown }>>;
@@ -117,19 +114,6 @@ export function argumentHint(words: readonly string[], flags: Flags, argv: reado
   if ("vary" in flags && isList(value)) return meant(`--vary ${quoted(words[0]!)}`);
   if (Object.hasOwn(flags, key)) return meant(`${spelling(key)} ${quoted(value)}`);
   return "set" in flags ? meant(`--set ${quoted(words[0]!)}`) : "";
-}
-
-/** Returns the refusal of a `run`, with the command of a sweep if that accepts the flags because of their lists. */
-export async function withSweepHint(refusal: string, given: SweepFlags, argv: readonly string[]): Promise<string> {
-  if (listsIn(given).length === 0) return refusal;
-  const { planSweep } = await import("../bench/sweep/plan.ts");
-  const sweep = withoutNotices(() => planSweep({ ...given, sampled: true }, process.cwd()));
-  if ((await sweep.catch(() => null)) === null) return refusal;
-  // "0,1" may also be a decimal comma, so the advice on punctuation stays for it.
-  const isNumber = listsIn(given).some(({ text }) => /^\d+,\d+$/.test(text));
-  const problem = isNumber ? refusal : refusal.replace(/ \(one value, [^)]*\)/, "");
-  const words = withoutFlags(argv, ["cpu-prof", ...watchFlags]);
-  return `${problem}; for several values, use paxbench sweep ${words.map(quoted).join(" ")}`;
 }
 
 export const flagWithValues = (values: readonly string[], flags: Flags): string | undefined =>

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import commands from "../../src/cli/commands/index.ts";
-import { argumentHint, flagHint, withSweepHint } from "../../src/cli/hints.ts";
+import { argumentHint, flagHint } from "../../src/cli/hints.ts";
 import { wrapped } from "../../src/cli/errors.ts";
 import { misplacedName, unknownCommand } from "../../src/cli/misplaced-names.ts";
 import { joinLists } from "../../src/cli/oclif.ts";
@@ -110,28 +110,6 @@ test("a message is wrapped between words, but not within a command", () => {
 test("sites that are separated by spaces suggest commas", () => {
   const { flags, words } = parsed("rank --sites CA VA EU");
   expectHint(argumentHint(["VA", "EU"], flags, words), "--sites CA,VA,EU");
-});
-
-test.each([
-  ["--conflict 0,0.1,1", "sweep --conflict 0,0.1,1"],
-  ["--clients 1..8 --watch --cpu-prof here --json", "sweep --clients 1..8 --json"],
-  // Planning each of these points would exceed the test's time.
-  ["--clients 1..2000", "sweep --clients 1..2000"],
-  ["--clients 99000..100001", "no command"],
-  ["--transport sim,tcp", "sweep --transport sim,tcp"],
-  ["--set batch=1,64", "sweep --set batch=1,64"],
-  ["--conflict 0,1", "sweep --conflict 0,1"],
-  ["--conflict 0,3", "no command"],
-  ["--conflict 0,02", "no command"],
-  ["--rate 10,000", "no command"],
-])("run %s ends with %s", async (line, ending) => {
-  const words = line.split(" ");
-  const name = words[0]!.slice(2);
-  const flags = flagsOf({ [name]: name === "set" ? [words[1]] : words[1] });
-  const message = await planOf(flags, ".").then(String, (error: Error) => error.message);
-  const hinted = await withSweepHint(message, { flags, typed: new Set([name]), vary: [] }, words);
-  expect(/(?<=paxbench )sweep .*/.exec(hinted)?.[0] ?? "no command").toBe(ending);
-  expect(hinted).toMatchSnapshot();
 });
 
 test.each([

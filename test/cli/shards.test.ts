@@ -15,7 +15,7 @@ describe("--shard", () => {
 
 it("shards of a sweep keep the live runs of a point together", async () => {
   const flags = { ...runDefaults, protocol: ["raft,epaxos"], set: [] };
-  const plan = await planSweep({ flags, typed: new Set(), vary: ["clients=1..3"] }, ".");
+  const plan = await planSweep({ flags, typed: new Set(), vary: ["clients=1..3"], staysUnpaired: true }, ".");
   const shares = [1, 2].map((part) => sweepJobs({ ...plan, shard: { part, of: 2 } }).map(({ index }) => index));
   expect(shares).toEqual([
     [0, 1, 4, 5],

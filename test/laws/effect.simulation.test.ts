@@ -74,7 +74,7 @@ const behaviourWith = (flags: RunFlags): Promise<string> =>
 
 async function fateOf(name: string, value: string, { set = [], ...typed }: Partial<RunFlags>): Promise<string> {
   const flags = flagsOf({ ...short, transport: undefined, ...typed, set: [...set, `${name}=${value}`] });
-  const plan = await planRun(flags, new Set(Object.keys({ ...short, ...typed })), []).catch((error) => error);
+  const plan = await planRun(flags, new Set(Object.keys({ ...short, ...typed }))).catch((error) => error);
   if (plan instanceof UsageError) return plan.message.includes(`--set ${name}`) ? "refused" : plan.message;
   expect(plan.typed).toMatchObject(typed);
   // The run without the option has all that it implied, so that the difference is that of the option itself.

@@ -201,17 +201,15 @@ describe("unpaired live runs", () => {
   const { sites, latencyMs } = run(0);
 
   test.each<[string, Partial<RunResult>, string]>([
-    ["without distances", {}, "--paired"],
-    ["of a scenario", { scenario: "leader-crash" }, "--repeat 5"],
+    ["without distances", {}, "--repeat 5"],
+    ["of a scenario", { scenario: "leader-crash" }, "--transport sim"],
     ["of a running cluster", { machine: null }, "--repeat 5"],
     ["that a CPU limits despite distances", { sites, latencyMs, limit: { by: "replica", detail: "" } }, "--repeat 5"],
   ])("single runs %s name no winner", (_, changes, flag) => {
     const runs = [localRun(0, 1, changes), localRun(1, 3, changes)];
     expect(verdicts(folder(runs))).toEqual([{ doubt: "singleRun" }]);
     const answers = answersOf(resultOf(...runs));
-    expect(sectionsOf(folder(runs))[0]!.answer!.remedy).toContain(flag);
-    // The command's last line has the flags.
-    expect(summary(runs, answerOfRun(answers))).not.toContain(flag);
+    expect(summary(runs, answerOfRun(answers))).toContain(`Run with ${flag}`);
     expect(summary(runs.slice(1))).not.toContain(doubtFor("singleRun", runs).verdict);
   });
 

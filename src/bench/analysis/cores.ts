@@ -17,14 +17,6 @@ function sharedCoresOf(run: RunResult): number | null {
 const canBeSlowed = (runs: readonly RunResult[]): boolean =>
   runs.every(({ simulated, external, work }) => !simulated && !external && work !== null);
 
-/** Returns the value of `--replica-cpu` that the notes or the warnings of these runs recommend, or null. */
-export function shareOfCoreFor(runs: readonly RunResult[]): string | null {
-  if (!canBeSlowed(runs)) return null;
-  if (sharedCoresNote(runs).length > 0) return "auto";
-  const remedies = runs.flatMap(({ warnings }) => warnings.flatMap(({ flags = [] }) => flags));
-  return remedies.map((flag) => flag.split(" ")).find(([name]) => name === "--replica-cpu")?.[1] ?? null;
-}
-
 /** Returns one note for a comparison of throughput if replicas shared cores, unless distances or an offered rate decided it. */
 export function sharedCoresNote(runs: readonly RunResult[]): string[] {
   const sharing = runs.filter(sharedCoresOf);

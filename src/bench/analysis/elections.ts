@@ -5,7 +5,7 @@ import { hasFaults } from "../result/maintenance.ts";
 import type { RunResult } from "../result/result.ts";
 
 /** The ranges of two equal protocols are apart in less than 1 % of all tries with this many repeats. */
-const enoughFailures = 5;
+export const enoughFailures = 5;
 
 export const faultDoubts = ["tooFew", "sameMoment", "sameWinner"] as const;
 type Runs = readonly RunResult[];

@@ -93,6 +93,7 @@ const repeatable = ["threshold", "set", "vary"];
  */
 function argumentsOf([key, value]) {
   const name = key.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
+  if (name === "paired" && value === false) return ["--no-paired"];
   if (value === undefined || (value === false && switches.includes(name))) return [];
   if (value === true) return [`--${name}`];
   if (switches.includes(name)) throw new UsageError(`${key}: allowed: true or false`);

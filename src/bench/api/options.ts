@@ -56,7 +56,7 @@ interface SharedFlags {
   /** A time, "auto" or "auto:TIME". */
   warmup: string;
   repeat: number;
-  /** Lets live clusters take turns. The result then has their ratios to the first protocol in `paired`. */
+  /** Live comparisons take turns unless this is false. The result then has their ratios to the first protocol in `paired`. */
   paired: boolean;
   /** Adds `explanation` to each run, which must be simulated. */
   explain: boolean;

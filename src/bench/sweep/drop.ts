@@ -80,6 +80,9 @@ const ofLiveRuns = ["paired", "replica-cpu", "generators", "tuning", "connection
 /** Returns whether a flag may be implied. A setting of the plan implies nothing that the command line rules out. */
 export function isOpen(sweep: Stated, points: readonly DraftedPoint[], { flag, value, key }: Implied): boolean {
   if (sweep.given.has(flag)) return false;
+  // A plan has chosen its own way to measure, and varied seeds stand for repeats.
+  if (flag === "paired")
+    return sweep.file === null && !sweep.command.staysUnpaired && sweep.axes.every((axis) => axis.key !== "seed");
   if (!sweep.droppable.some((each) => each.key === key)) return true;
   if (sweep.dropped.some((each) => each.key === flag && each.text === value)) return false;
   const hasSystems = points.some(({ plan }) => plan?.protocols.every(isProtocol) === false);

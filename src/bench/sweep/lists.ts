@@ -43,7 +43,7 @@ export const listsIn = (given: SweepFlags): List[] =>
 export const mayHaveLists = (given: SweepFlags): boolean =>
   valuesIn(given).some(({ text }) => text.includes(",") || isList(text));
 
-const spelling = ({ key, text, setting }: List): string => (setting ? `--set ${setting}` : `--${key} ${text}`);
+export const spelling = ({ key, text, setting }: List): string => (setting ? `--set ${setting}` : `--${key} ${text}`);
 
 /** Returns the command line with `--vary` in place of the list. May throw a `UsageError`. */
 export const withVaried = (given: SweepFlags, list: List): SweepFlags => {

@@ -124,7 +124,6 @@ export const pointsIn = ({
   file,
   typedKeys,
   timers = {},
-  command,
 }: Stated): StatedPoint[] => {
   // Varied seeds stand for repeats.
   const kept = axes.some(({ key }) => key === "seed") ? new Set([...given, "repeat"]) : given;
@@ -135,20 +134,18 @@ export const pointsIn = ({
     pointsOf(stated, axes, shadowed).map((point) => point.flags),
   );
   refuseRepeatedSeeds(axes, flags);
-  return pointsOf(flags, axes, shadowed)
-    .filter((_, index, { length }) => !command.sampled || index < 10 || index === length - 1)
-    .map((listed) => {
-      const point = file === null || typedKeys.includes("duration") ? listed : lengthened(listed, file);
-      return {
-        ...point,
-        flags: withScaledTimers(point.flags, timers),
-        ...(point !== listed && { usual: listed.flags }),
-      };
-    });
+  return pointsOf(flags, axes, shadowed).map((listed) => {
+    const point = file === null || typedKeys.includes("duration") ? listed : lengthened(listed, file);
+    return {
+      ...point,
+      flags: withScaledTimers(point.flags, timers),
+      ...(point !== listed && { usual: listed.flags }),
+    };
+  });
 };
 
 /** A value with commas is a list, unless its type accepts it whole. Flags come first, because they name the owners of options. */
-const withListsVaried = async (typed: SweepFlags, file: PlanFile | null, cwd: string): Promise<SweepFlags> => {
+export const withListsVaried = async (typed: SweepFlags, file: PlanFile | null, cwd: string): Promise<SweepFlags> => {
   let command = typed;
   for (const list of listsIn(typed)) {
     const all = unshadowed(command, file);

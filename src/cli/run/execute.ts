@@ -12,6 +12,7 @@ import { onInterrupt } from "../interrupt.ts";
 import { intoFolder } from "../into-folder.ts";
 import { bar, ProgressLine } from "../progress.ts";
 import { type OutputFlags, prepareToShow } from "../show-results.ts";
+import { unrankedNotice } from "../unranked.ts";
 import { type DashboardFlags, dashboardFor } from "./dashboard.ts";
 
 type Output = OutputFlags & { readonly out: string | undefined };
@@ -43,6 +44,8 @@ async function execute(
   const line = new ProgressLine({ quiet });
   const jobs = jobsOf(plan);
   if (!quiet && isLongWait(jobs)) command.logToStderr(`paxbench: ${lengthText(jobs)}`);
+  const unranked = quiet ? null : unrankedNotice(jobs);
+  if (unranked !== null) command.logToStderr(unranked);
   const predictions = await predictionsFor(plan, folder);
   const hooks: ExperimentHooks = {
     progress: (doing, done) => {

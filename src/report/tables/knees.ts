@@ -5,7 +5,7 @@ import { metricNamed } from "../../bench/result/metric.ts";
 import type { ResultFile } from "../../bench/result/result.ts";
 import { sparedKinds } from "../../bench/analysis/spared.ts";
 import { clientLimitOf } from "../../bench/saturation/rule.ts";
-import { doubtFor, doubtText, remedy } from "../findings/reasons.ts";
+import { doubtFor, doubtText } from "../findings/reasons.ts";
 import { list } from "../findings/words.ts";
 import { distinct } from "../../sdk/core/lists.ts";
 import { namer } from "../series/setting.ts";
@@ -60,7 +60,7 @@ export function kneeAnswer(sources: readonly Source[]): AnswerTable | null {
     ...distinct(ramps.flatMap(({ result }) => result.knees!.map(({ rule }) => `A rate is sustained if ${rule}.`))),
     ...doubtsAboutKnees(ramps.map(({ result }) => result)),
     ...(isNoisy
-      ? [`Each protocol was measured once, so their order may be chance. To compare them, use run ${remedy(all)}.`]
+      ? ["Each protocol was measured once, so their order may be chance. To compare them, use paxbench run."]
       : []),
   ];
   const headings = ["protocol", "highest sustained rate", "p99 there (pooled)", "next step"];

@@ -6,7 +6,7 @@ import { planRun } from "../../../src/cli/run/plan.ts";
 import { expectUsageError } from "../../support/refusal.ts";
 import { notices } from "../../support/saved.ts";
 
-const kindsIn = (plan) => runsOf(plan).map((run) => readByOfRun(plan, run));
+const kindsIn = (plan) => runsOf({ ...plan, repeats: 1 }).map((run) => readByOfRun(plan, run));
 
 test.each([
   [{ protocol: ["raft,craq,epaxos"], "read-by": "lease" }, ["lease", "lease", "log"]],
@@ -17,12 +17,12 @@ test.each([
 ])("a run and a sweep with %j read by %j", async (given, kinds) => {
   const [flags, typed] = [{ ...runDefaults, set: ["reads=0.9"], ...given }, new Set(Object.keys(given))];
   const { points } = await planSweep({ flags, typed, vary: ["clients=1,2"] }, process.cwd());
-  const plans = [await planRun(flags, typed, []), ...points.map(({ plan }) => plan)];
+  const plans = [await planRun(flags, typed), ...points.map(({ plan }) => plan)];
   expect(plans.map(kindsIn)).toEqual([kinds, kinds, kinds]);
 });
 
 test.each([
-  ["run", (flags) => planRun(flags, new Set(), [])],
+  ["run", (flags) => planRun(flags, new Set())],
   ["sweep", async (flags) => (await planSweep({ flags, typed: new Set(), vary: ["clients=1,2"] }, ".")).points[0].plan],
 ])(
   "a %s with reads refuses a chain beside a protocol that has leases, unless a set has named it",

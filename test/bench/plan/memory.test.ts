@@ -1,10 +1,15 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { RunFlags } from "../../../src/bench/plan/state/flags.ts";
-import { memoryOf, refuseTooLarge } from "../../../src/bench/plan/check/memory.ts";
+import { memoryConflict, memoryOf } from "../../../src/bench/plan/check/memory.ts";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import { upgraded } from "../../../src/bench/plan/migrations/upgrade.ts";
 import { preloadOf } from "../../../src/hosts/plugins/demand.ts";
 import { flagsOf } from "../../support/flags.ts";
+
+const refuseTooLarge = (plan, memory, heap) => {
+  const conflict = memoryConflict(plan, memory, heap);
+  if (conflict !== undefined) throw conflict;
+};
 
 const mebibyte = 2 ** 20;
 const planned = (flags: Partial<RunFlags>) => planOf(flagsOf({ workload: "ycsb", ...flags }), process.cwd());

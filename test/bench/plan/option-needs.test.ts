@@ -16,7 +16,7 @@ import { saved } from "../../support/saved.ts";
 type Given = Partial<RunFlags>;
 const flagsOf = (given: Given): RunFlags => ({ ...runDefaults, protocol: ["raft"], set: [], repeat: "1", ...given });
 const typedIn = (given: Given) => new Set(["repeat", ...Object.keys(given)]);
-const planned = (given: Given) => planRun(flagsOf(given), typedIn(given), []);
+const planned = (given: Given) => planRun(flagsOf(given), typedIn(given));
 const swept = (vary: string[], given: Given, plan?: string) =>
   planSweep({ flags: flagsOf(given), typed: typedIn(given), vary, plan }, ".");
 const replayed = (plan: Plan) =>

@@ -155,7 +155,7 @@ describe("seeds", () => {
     [{ protocol: ["raft,epaxos"], transport: "tcp" }, 1],
   ])("a run with %j has %d", async (given, seeds) => {
     const typed = new Set(Object.keys(given).filter((key) => given[key] !== undefined));
-    expect((await planRun(flagsWith(given), typed, [])).repeats).toBe(seeds);
+    expect((await planRun(flagsWith(given), typed)).repeats).toBe(seeds);
   });
 
   test.each([

@@ -80,13 +80,13 @@ describe("an external system in a plan", () => {
     vi.stubEnv("PATH", join(folder, "3.4.30"));
     const [flags, typed] = [{ ...runDefaults, set: [], ...given }, new Set(Object.keys(given))];
     const { points } = await planSweep({ flags, typed, vary: ["clients=1,2"] }, folder);
-    const plans = [await planRun(flags, typed, []), ...points.map(({ plan }) => plan)];
+    const plans = [await planRun(flags, typed), ...points.map(({ plan }) => plan)];
     expect(plans.map((plan) => plan.durability)).toEqual([durability, durability, durability]);
   });
 
   it("that is already running lets the protocols beside it sync too", async () => {
     const given = { protocol: ["raft,etcd"], endpoints: member.endpoint };
-    const plan = await planRun({ ...runDefaults, set: [], ...given }, new Set(Object.keys(given)), []);
+    const plan = await planRun({ ...runDefaults, set: [], ...given }, new Set(Object.keys(given)));
     expect(plan.durability).toBe("fsync");
   });
 

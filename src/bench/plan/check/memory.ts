@@ -9,6 +9,7 @@ import { withFiles } from "../../../hosts/plugins/option-files.ts";
 import { usableMemory } from "../../../hosts/runtime/coordinator/machine.ts";
 import { UsageError } from "../../../sdk/core/errors.ts";
 import { mebibyte } from "../../../sdk/core/option.ts";
+import type { Conflict } from "./conflicts.ts";
 import { historyOf, layoutOf, type Plan } from "../planned.ts";
 import { endpointsOf } from "../draft/system-under-test.ts";
 
@@ -52,29 +53,33 @@ export const withPreload = async (plan: Plan): Promise<Plan> => {
   const preparation = workload.prepare?.(withFiles(workload, plan.workload.options));
   if (preparation === undefined) return plan;
   const loaded = { ...plan, preload: preloadOf(preparation) };
-  refuseTooLarge(loaded, usableMemory(), getHeapStatistics().heap_size_limit);
+  const conflict = memoryConflict(loaded);
+  if (conflict !== undefined) throw conflict;
   return loaded;
 };
 
-/** The plan must have a `preload`. */
-export const refuseTooLarge = (plan: Plan, memory: number, heap: number): void => {
-  if (process.env[override] === "1") return;
-  const { keys } = plan.preload!;
+export const memoryConflict = (
+  plan: Plan,
+  memory = usableMemory(),
+  heap = getHeapStatistics().heap_size_limit,
+): Conflict => {
+  if (plan.preload === undefined || process.env[override] === "1") return undefined;
+  const { keys } = plan.preload;
   const clusters = plan.typed.paired === true ? Math.min(2, plan.protocols.length) : 1;
   const holders = clusters * holdersOf(plan);
   const what = `${plan.workload.name}: ${keys} records on ${holders} ${holders === 1 ? "replica" : "replicas"} may need`;
   // The estimate for the records is generous enough to cover the command and its nodes too.
   const needed = clusters * memoryOfRecords(plan);
   if (needed > memory)
-    throw new UsageError(
+    return new UsageError(
       `${what} ${inMebibytes(needed)} MiB of memory, and ${inMebibytes(memory)} MiB are usable here; use fewer or smaller records or fewer replicas, or set ${override}=1 in the environment to try anyway`,
     );
   // Only simulated replicas share the limit of one heap.
   const inHeap = keys * keyBytesInHeap * (plan.transport === "sim" ? holders : Math.min(1, holders));
-  if (inHeap > heap)
-    throw new UsageError(
-      `${what} ${inMebibytes(inHeap)} MiB of heap memory, and Node's limit is ${inMebibytes(heap)} MiB; use fewer records, or set NODE_OPTIONS=--max-old-space-size=${inMebibytes(inHeap)}`,
-    );
+  if (inHeap <= heap) return undefined;
+  return new UsageError(
+    `${what} ${inMebibytes(inHeap)} MiB of heap memory, and Node's limit is ${inMebibytes(heap)} MiB; use fewer records, or set NODE_OPTIONS=--max-old-space-size=${inMebibytes(inHeap)}`,
+  );
 };
 
 const inMebibytes = (bytes: number): number => Math.ceil(bytes / mebibyte);

@@ -77,7 +77,7 @@ export const isSetIn = ({ set, conflict }: Pick<RunFlags, "set" | "conflict">, o
   (option === "conflict" && conflict !== undefined) ||
   set.some((setting) => withoutOwner(settingName(setting)).toLowerCase() === option.toLowerCase());
 
-/** Each start costs a warm-up. Within 45 s per protocol, more starts leave too little to measure, and fewer widen Student's interval. */
+/** These go with a stated `--paired`. Each start costs a warm-up. Within 45 s per protocol, more starts leave too little to measure, and fewer widen Student's interval. */
 export const pairedDefaults = { duration: "4s", repeat: "5" } as const satisfies Partial<RunFlags>;
 
 /**
@@ -102,7 +102,7 @@ export const withFittingDefaults = (flags: RunFlags, given: ReadonlySet<string>,
   const fitting = {
     ...(mayExtend && { warmup: liveWarmup }),
     ...(points.every(isSimulated) && simulatedDefaults),
-    ...(flags.paired === true && pairedDefaults),
+    ...(flags.paired === true && !flags.chosen?.includes("--paired") && pairedDefaults),
   };
   const defaults = Object.entries(fitting).filter(([name]) => !given.has(name));
   return { ...(points.some(isSimulated) ? withUnstatedTimes(flags, given) : flags), ...Object.fromEntries(defaults) };
@@ -114,7 +114,16 @@ export const withUnstatedTimes = (flags: RunFlags, given: ReadonlySet<string>): 
 /** The flags that others may imply. */
 export type ImpliedFlags = Partial<
   Record<
-    "replicas" | "spares" | "partitions" | "transport" | "durability" | "read-by" | "duration" | "replica-cpu",
+    | "replicas"
+    | "spares"
+    | "partitions"
+    | "transport"
+    | "durability"
+    | "read-by"
+    | "duration"
+    | "replica-cpu"
+    | "paired"
+    | "repeat",
     string
   >
 >;
