@@ -1,6 +1,7 @@
 /** Estimates how long live runs take. A simulation's time depends on its number of requests, which only the run shows. */
 import { extraWarmupOf } from "../bench/plan/planned.ts";
 import type { Job } from "../bench/run/job.ts";
+import { jobsIn, pairedGroups } from "../bench/run/pairing.ts";
 import { clusterKeyOf } from "../bench/run/warm-clusters.ts";
 import { shortestWarmup } from "../hosts/runtime/coordinator/warm-up-end.ts";
 import { second } from "../sdk/core/ids.ts";
@@ -14,16 +15,20 @@ const inWarmProcesses = 2;
 /** Returns the seconds that the live ones of these jobs take on an idle machine. */
 export function plannedSeconds(jobs: readonly Job[]): number {
   const live = jobs.filter(({ plan }) => plan.transport !== "sim");
+  const { paired = [], alone = [] } = Object.groupBy(live, ({ plan }) => (plan.typed.paired ? "paired" : "alone"));
+  // If the memory divides the protocols, the first one runs again beside each part.
+  const started = pairedGroups(paired).flat().flatMap(jobsIn);
   const [automatic, warm] = [shortestWarmup(), new Set<string>()];
   return sum(
-    live.map((job) => {
+    [...started, ...alone].map((job) => {
       const { plan, run } = job;
       const key = plan.typed.paired === true ? clusterKeyOf(job) : null;
-      if (key !== null && warm.size === warm.add(key).size) return inWarmProcesses + plan.duration / second;
-      const warmup = (plan.untilSteady ? Math.min(automatic, plan.warmup) : plan.warmup) + extraWarmupOf(plan, run);
-      return (
-        (warmup + plan.duration) / second + (plan.transport === "inproc" ? overhead.inThreads : overhead.inProcesses)
-      );
+      // The code of a slowed replica is called less often, so V8 compiles it later.
+      const slowness = (plan.replicaCpu ?? 1) < 1 ? 2 : 1;
+      if (key !== null && warm.size === warm.add(key).size) return slowness * inWarmProcesses + plan.duration / second;
+      const warmup = plan.untilSteady ? Math.min(slowness * automatic, plan.warmup) : plan.warmup;
+      const start = plan.transport === "inproc" ? overhead.inThreads : overhead.inProcesses;
+      return start + (warmup + extraWarmupOf(plan, run) + plan.duration) / second;
     }),
   );
 }

@@ -30,7 +30,15 @@ test("a simulation's duration is not taken for its time", async () => {
   );
 });
 
-test("a search counts two of its loads", async () => expect(await jobsOf("capacity")).toHaveLength(2 * 2 * 5 * 3));
+test("a search counts three of its loads", async () => expect(await jobsOf("capacity")).toHaveLength(3 * 2 * 5 * 3));
+
+test.each([
+  ["capacity", 17],
+  ["client-scaling-live", 7],
+])("%s is announced within a half of the %i minutes that it took", async (plan, minutes) => {
+  const ratio = plannedSeconds(await jobsOf(plan)) / (60 * minutes);
+  expect(Math.abs(ratio - 1)).toBeLessThan(0.5);
+});
 
 test.each([
   ["24s", false],

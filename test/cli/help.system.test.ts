@@ -47,13 +47,23 @@ it.each(["-v", "version"])("%s is the version, too", async (word) => {
   expect(stdout).toMatch(/^paxbench\/\d/);
 });
 
+it.each(["run", "sweep"])("%s -h fits on one screen, and --help has the other flags", async (name) => {
+  const [short, full] = [(await paxbench(name, "-h")).stdout, (await paxbench(name, "--help")).stdout];
+  expect(short.split("\n").length).toBeLessThan(30);
+  expect(short).not.toMatch(/.{81}/);
+  expect([short, full].map((text) => [text.includes("--conflict"), text.includes("--discovery")])).toEqual([
+    [true, false],
+    [true, true],
+  ]);
+});
+
 it("the help of run groups its flags, and shows their true defaults", async () => {
   const { stdout } = await paxbench("run", "--help");
   const groups = [
+    "LOAD",
     "PROTOCOL",
     "CLUSTER",
     "PARTITION",
-    "LOAD",
     "MEASUREMENT",
     "FAULT AND CHECK",
     "OUTPUT",

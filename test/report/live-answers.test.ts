@@ -6,7 +6,7 @@ import type { RunResult } from "../../src/bench/result/result.ts";
 import { spoken } from "../../src/report/figures/labels.ts";
 import { siteMeanMeasure } from "../../src/report/series/measures.ts";
 import { namedSeries } from "../../src/report/series/named-runs.ts";
-import { mainNotesOn } from "../../src/report/series/notes.ts";
+import { mainNotesOn, textOf } from "../../src/report/series/notes.ts";
 import { doubtsIn } from "../../src/report/series/subtitle.ts";
 import { answerOfRun, answersOf } from "../../src/report/terminal/answer.ts";
 import { briefSummary } from "../../src/report/terminal/brief.ts";
@@ -44,7 +44,7 @@ test(
 );
 
 const notesOn = (runs: readonly RunResult[], measure?: string): string[] =>
-  answerOf(runs, measure).notes.flatMap(({ text }) => (/ cores?\b/.test(text) ? text : []));
+  answerOf(runs, measure).notes.flatMap((note) => (/ cores?\b/.test(note.text) ? textOf(note) : []));
 
 const withCores = (cores: number) => ({ machine: { cores, usedCores: 1, ownCores: 1 } });
 
@@ -148,7 +148,7 @@ describe("single live runs", () => {
       isMap: false,
       question: expect.stringMatching(/^Throughput[^?]*$/),
     });
-    expect(answer!.parts.filter(({ table }) => table)).toHaveLength(panels);
+    expect(answer!.parts.filter(({ table, isTail }) => table && !isTail)).toHaveLength(panels);
     expect([answer!.question, ...textsIn(answer!)]).toMatchSnapshot();
   });
 

@@ -73,7 +73,7 @@ describe("the terminal", () => {
     vi.spyOn(process, "stdout", "get").mockReturnValue({ isTTY: true, columns: 80 } as typeof process.stdout);
     const text = summary(runs);
     expectTexts(
-      linesWith(/^paired|repeats|noisy/, text),
+      linesWith(/^paired|\d repeats|noisy/, text),
       /^paired/,
       /protocol-0.* 6 repeats.*95 %/,
       /protocol-0 #0: noisy/,

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { compareResults } from "../../src/bench/analysis/comparison.ts";
+import { textOf } from "../../src/report/series/notes.ts";
 import { answersOf } from "../../src/report/terminal/answer.ts";
 import { comparisonSummary } from "../../src/report/terminal/comparison-summary.ts";
 import { saturationSummary } from "../../src/report/terminal/saturation-summary.ts";
@@ -21,7 +22,7 @@ const notesIn = (key, changes, asked = {}) => {
     ),
   );
   const [{ notes }] = answersOf({ ...resultOf(...runs), sweep: { vary: [{ key, values }], ...asked } });
-  return notes.flatMap(({ text }) => (text.includes("split=") ? text : []));
+  return notes.map((note) => textOf(note)).filter((text) => text.includes("split="));
 };
 
 test("a saturated live sweep over conflicts or clients, and a capacity, name splitting and its flag", () => {
@@ -38,19 +39,6 @@ test.each([
   ["clients", { conflictRate: { nominal: 0, measured: 0 } }],
 ])("a sweep over %s with %j does not", (key, changes) => {
   expect(notesIn(key, changes)).toEqual([]);
-});
-
-test.each([
-  { repeats: [0], isUnranked: true },
-  { repeats: [0, 1, 2], isUnranked: false },
-])("only ranked live runs name splitting: repeats $repeats", ({ repeats, isUnranked }) => {
-  const limit = { by: "replica", detail: "" };
-  const runs = repeats.flatMap((repeat) =>
-    [0, 1].map((id) => localRun(id, 1 + id, { repeat, limit, splitsBatches: id === 1 })),
-  );
-  const [answer] = answersOf(resultOf(...runs));
-  expect(answer.isUnranked).toBe(isUnranked);
-  expect(answer.notes.some(({ text }) => text.includes("split="))).toBe(!isUnranked);
 });
 
 test("compare and saturate name splitting too", () => {

@@ -1,4 +1,5 @@
 /** Says how the replicas' cores differ from a machine for each, because that changes what a throughput means. */
+import type { Said } from "./caveats.ts";
 import { hadSlowCores, waitsForDistances } from "./lead.ts";
 import { keptUp } from "./limit.ts";
 import type { RunResult } from "../result/result.ts";
@@ -18,17 +19,13 @@ const canBeSlowed = (runs: readonly RunResult[]): boolean =>
   runs.every(({ simulated, external, work }) => !simulated && !external && work !== null);
 
 /** Returns one note for a comparison of throughput if replicas shared cores, unless distances or an offered rate decided it. */
-export function sharedCoresNote(runs: readonly RunResult[]): string[] {
+export function sharedCoresNote(runs: readonly RunResult[]): Said[] {
   const sharing = runs.filter(sharedCoresOf);
   if (sharing.every((run) => waitsForDistances(run) || keptUp(run))) return [];
   const cores = [...new Set(sharing.map(sharedCoresOf))].join(" or ");
   const where = sharing.length < runs.length ? "in some runs, " : "";
-  const remedy = canBeSlowed(runs)
-    ? ". With --transport tcp --replica-cpu auto, each replica is limited to its own share of a core"
-    : "";
-  return [
-    `${where}the replicas share ${cores} ${cores === "1" ? "core" : "cores"}, which hides the bottleneck of a busy leader: throughput compares the total work of all replicas${remedy}`,
-  ];
+  const text = `${where}the replicas share ${cores} ${cores === "1" ? "core" : "cores"}, so throughput compares their total work, and hides the bottleneck of a busy leader`;
+  return [{ text, remedy: canBeSlowed(runs) ? "to see it, use --transport tcp --replica-cpu auto" : undefined }];
 }
 
 /** Returns one note if `--replica-cpu` has slowed the replicas of all runs. */

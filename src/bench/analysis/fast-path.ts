@@ -1,11 +1,8 @@
 /** Explains a fast path of 100 % beside conflicts, which otherwise looks like a bug, or like a protocol's merit. */
 import { quoted } from "../../sdk/text/shell.ts";
-import type { NamedRuns } from "./caveats.ts";
+import type { NamedRuns, Said } from "./caveats.ts";
 import type { RunResult } from "../result/result.ts";
-import { plural } from "../../sdk/core/lists.ts";
-
-/** The plan `conflict-rate` has this many replicas. */
-const replicasOfPlan = 5;
+import { plural, rangeText } from "../../sdk/core/lists.ts";
 
 /** Returns true if the run's cluster is too small for the slow path, whatever the protocol's options. */
 export const isTooSmallForSlowPath = ({ alwaysFast, replicas }: RunResult): boolean =>
@@ -16,7 +13,7 @@ export function fastPathNotes(
   series: readonly NamedRuns[],
   applies: (run: RunResult) => boolean = () => true,
   advises = true,
-): string[] {
+): Said[] {
   const found = series.flatMap(({ name, runs }) => {
     const explained = runs.filter((run) => run.alwaysFast !== undefined && applies(run));
     return [...Map.groupBy(explained, ({ alwaysFast }) => alwaysFast!.because).values()]
@@ -26,25 +23,29 @@ export function fastPathNotes(
   return [...Map.groupBy(found, ({ run }) => run.alwaysFast!.because)].map(([because, own]) => {
     const names = own.map(({ name }) => name);
     if (series.some(({ name, runs }) => names.includes(name) && runs.some(usedSlowPath)))
-      return `${names.join(", ")}: some runs were always on the fast path, because ${because}`;
-    const remedy = advises ? `. To see the slow path, use ${remedyFor(own.map(({ run }) => run))}` : "";
-    return `${names.join(", ")}: always on the fast path, because ${because}${remedy}`;
+      return { text: `${names.join(", ")}: some runs were always on the fast path, because ${because}` };
+    const runs = own.map(({ run }) => run);
+    const long = `${names.join(", ")}: always on the fast path, because ${because}`;
+    const sizes = rangeText(runs.map(({ replicas }) => replicas));
+    const short = `${names.join(", ")}: always on the fast path with ${sizes} replicas`;
+    const remedy = advises ? `to see the slow path, use ${remedyFor(runs)}` : undefined;
+    return { text: runs.every(isTooSmallForSlowPath) && !runs[0]!.simulated ? short : long, long, remedy };
   });
 }
 
-/** Returns the same in a few words, to follow the figure of one series, or "" if it needs no explanation. */
-export function fastPathRemark(runs: readonly RunResult[]): string {
+/** Returns the same in a few words, to follow the figure of one series, or null if it needs no explanation. */
+export function fastPathRemark(runs: readonly RunResult[]): [fact: string, remedy: string] | null {
   const [run] = runs;
-  if (run?.alwaysFast === undefined || !isAllFast(runs)) return "";
+  if (run?.alwaysFast === undefined || !isAllFast(runs)) return null;
   const { replicas, options } = run.alwaysFast.unless;
-  if (options !== undefined) return `   (always so with these options; try ${remedyFor([run])})`;
-  return `   (always so with ${plural(run.replicas, "replica")}; try --replicas ${replicas})`;
+  if (options !== undefined) return ["always so with these options", `try ${remedyFor([run])}`];
+  return [`always so with ${plural(run.replicas, "replica")}`, `try --replicas ${replicas}`];
 }
 
 /** In a live run, a late reply can send a rare command to the slow path. From this share on, the output still shows 100.0 %. */
 const nearlyAll = 0.9995;
 
-const usedSlowPath = ({ paths }: RunResult): boolean => !!paths?.slow && paths.fastRate < nearlyAll;
+export const usedSlowPath = ({ paths }: RunResult): boolean => !!paths?.slow && paths.fastRate < nearlyAll;
 
 /** Faults can force the slow path on any protocol. A workload without a conflict rate may have conflicts too. */
 const isAllFast = (runs: readonly RunResult[]): boolean =>
@@ -56,6 +57,6 @@ function remedyFor(runs: readonly RunResult[]): string {
     Object.entries(options).map(([option, value]) => `--set ${quoted(`${protocol}.${option}=${value}`)}`),
   );
   if (settings.length > 0 && !runs.some(isTooSmallForSlowPath)) return settings.join(" ");
-  const cluster = `--replicas ${replicas}${replicas === replicasOfPlan ? " or sweep --plan conflict-rate" : ""}`;
+  const cluster = `--replicas ${replicas}`;
   return settings.length === 0 ? cluster : `${settings.join(" ")} with ${cluster}`;
 }

@@ -16,6 +16,9 @@ const areSingleLiveRuns = (runs: readonly RunResult[]): boolean =>
   runs.every((run) => !run.simulated && !run.pairing && !waitsForDistances(run)) &&
   new Set(runs.map(pointOf)).size === runs.length;
 
+/** The intervals of such a run are single turns, which show the machine's noise. The interval of its ratio has that already. */
+const hadFewTurns = ({ pairing, durationMs }: RunResult): boolean => pairing !== undefined && durationMs < 2000;
+
 /** These rules ask for a longer run or warm-up. */
 const unsteadyRules: readonly string[] = ["dispersion", "unsteady", "warmup"];
 
@@ -40,6 +43,7 @@ export function withoutLoneNoise(runs: readonly RunResult[]): RunResult[] {
     const isOther = (other: RunResult): boolean => other !== run;
     const isLone = (warning: Warning): boolean =>
       (isExplained && unsteadyRules.includes(warning.rule)) ||
+      (warning.rule === "dispersion" && hadFewTurns(run)) ||
       (mayBeNoise(warning) && sound.some(isOther) && !warnedBy.get(warning.rule)!.some(isOther));
     return run.warnings.some(isLone) ? { ...run, warnings: run.warnings.filter((one) => !isLone(one)) } : run;
   });

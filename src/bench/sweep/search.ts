@@ -33,11 +33,11 @@ export function nextLoads(jobs: readonly SweepJob[], resultOf: Results, boundMs:
   return [];
 }
 
-/** Returns jobs like those that a search will run: two loads of each curve. Other sweeps run all of their jobs. */
+/** Returns jobs like those that a search will run: three loads of each curve. Other sweeps run all of their jobs. */
 export function likelyJobs(jobs: readonly SweepJob[], { searches, axes }: SweepPlan): readonly SweepJob[] {
   if (!searches) return jobs;
   const { key } = axes[0]!;
-  const loads = [...new Set(jobs.map(({ varied }) => varied[key]))].slice(0, 2);
+  const loads = [...new Set(jobs.map(({ varied }) => varied[key]))].slice(0, 3);
   return jobs.filter(({ varied }) => loads.includes(varied[key]));
 }
 

@@ -2,10 +2,9 @@
 import { type NamedRuns, scopeOf } from "../../bench/analysis/caveats.ts";
 import type { RunResult } from "../../bench/result/result.ts";
 import { adviceFor } from "../../bench/analysis/warnings.ts";
-import { capitalized } from "./words.ts";
 
 /** Returns one text for each distinct warning among the rules that `rulesOf` gives for each run. */
-export function adviceOn(series: readonly NamedRuns[], rulesOf: (run: RunResult) => readonly string[]): string[] {
+export function adviceOn(series: readonly NamedRuns[], rulesOf: (run: RunResult) => readonly string[]) {
   const runs = series.flatMap((one) => one.runs);
   const warnings = runs.flatMap((run) => rulesOf(run).map((rule) => ({ run, rule })));
   const all = [...Map.groupBy(warnings, ({ rule }) => rule)].flatMap(([rule, own]) => {
@@ -19,6 +18,6 @@ export function adviceOn(series: readonly NamedRuns[], rulesOf: (run: RunResult)
     const [problem, remedy] = own[0]!.advice;
     const affected = new Set(own.map(({ run }) => run));
     const scope = affected.size === runs.length ? "" : ` (${scopeOf(series, (run) => affected.has(run), "protocols")})`;
-    return `${capitalized(problem)}${scope}. ${capitalized(remedy)}.`;
+    return { text: problem + scope, remedy };
   });
 }

@@ -62,7 +62,7 @@ function sizeOf(runs: Runs): string {
 /** Readers take ✓ to mean linearizable, so the sentence always says how much of that was checked. */
 function historyClaim(run: RunResult, size: string): string {
   const skip = skipOf(run, "linearizable");
-  const subject = run.sample ? `a sample of ${size}, taken after the load,` : "the whole history";
+  const subject = run.sample ? `a sample of ${size} after the load` : "the whole history";
   const isSerializable = run.checks.serializable === true;
   if (isSerializable && stalenessOf(run) > 0) return `${subject} was serializable, ${exceptStaleness}`;
   if (skip !== null) return `linearizability ${skip.applies ? "was not checked" : "is not promised"} (${skip.why})`;

@@ -1,6 +1,6 @@
 /** Writes a cell of the map of winners, for the table and for the figure. */
 import { isGeneratorLimited } from "../../bench/analysis/caveats.ts";
-import { tooClose } from "../series/names.ts";
+import { runsAt } from "./points.ts";
 import { leadIn, reasonsIn, type Standing } from "./rank.ts";
 import { undecidedText } from "./reasons.ts";
 import { list, range } from "./words.ts";
@@ -30,7 +30,7 @@ const signs = [
 export function winnersOf(standing: Standing): Winners {
   const { best, behind, doubt } = standing;
   const ratio = leadIn(standing);
-  const tie = reasonsIn(standing).length > 0 ? tooClose : "all level";
+  const tie = reasonsIn(standing).length > 0 ? undecidedText([], runsAt([standing.point])) : "all level";
   const names = best.length > 1 && behind.length === 0 ? tie : list(best.map(({ name }) => name));
   return {
     who: doubt === null ? names || "none" : "",
@@ -46,7 +46,9 @@ const leadText = (ratio: number): string =>
 export const keyOfMap = (all: readonly Standing[], leads = "Numbers"): string[] => [
   ...(all.some((one) => leadIn(one) !== null) ? [`${leads} give the difference from the next best.`] : []),
   ...(all.some(({ best, behind }) => best.length > 1 && behind.length > 0)
-    ? [`The protocols in one cell are level, or ${undecidedText(all.flatMap(reasonsIn))}.`]
+    ? [
+        `The protocols in one cell are level, or ${undecidedText(all.flatMap(reasonsIn), runsAt(all.map(({ point }) => point)))}.`,
+      ]
     : []),
   ...signs.flatMap(({ sign, meaning, applies }) => (all.some(applies) ? `${sign} ${meaning}` : [])),
 ];

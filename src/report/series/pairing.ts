@@ -1,6 +1,9 @@
 /** Keeps track of which runs took turns with each other, and says so in captions and in the terminal. */
+import { shownRepeats } from "../../bench/analysis/accidents.ts";
 import type { PairedRun } from "../../bench/analysis/paired-ratio.ts";
 import type { RunResult } from "../../bench/result/result.ts";
+import { rangeText } from "../../sdk/core/lists.ts";
+import { duration } from "../text.ts";
 import type { Source } from "./source.ts";
 
 type MarkedRun = PairedRun & { readonly isSplit?: boolean };
@@ -23,14 +26,28 @@ function isSplit(runs: readonly RunResult[]): boolean {
 /** The runs must be marked, unless they are all the runs of one result. */
 export function pairingNote(runs: readonly MarkedRun[]): string[] {
   const paired = runs.filter(({ pairing }) => pairing);
-  if (paired.length === 0) return [];
+  if (paired.every(({ pairing }) => pairing!.clusters === 1)) return [];
   const title = paired.length < runs.length ? "partly paired" : "paired";
   const folders = new Set(paired.map(({ folder }) => folder));
   const scope = folders.size > 1 ? " within each result" : "";
   if (!(folders.has(undefined) ? isSplit(runs) : paired.some((run) => run.isSplit)))
-    return [`${title}: the protocols took short turns on the machine${scope}, so its noise hit them alike`];
+    return [`${title}: the runs took short turns on the machine${scope}, so its noise hit them alike`];
   const most = Math.max(...paired.map(({ pairing }) => pairing!.clusters));
   return [
     `${title}${scope}: a repeat ran in several groups of at most ${most} clusters, so ratios are paired, but absolute values are not`,
   ];
+}
+
+/** Says in a few words how the runs of one live result were repeated, or nothing if they were not. */
+export function startsOf(runs: readonly RunResult[]): string[] {
+  const points = Map.groupBy(runs, ({ protocol, varied }) => JSON.stringify([protocol, { ...varied, seed: null }]));
+  const counts = Array.from(points.values(), (own) => shownRepeats(own).length).filter((count) => count > 0);
+  if (Math.max(...counts) < 2) return [];
+  const areSeveral = runs.some(({ protocol }) => protocol !== runs[0]!.protocol);
+  const turns = isSplit(runs) ? (areSeveral ? ", protocols taking turns" : "") : ", taking turns";
+  const lengths = rangeText(
+    runs.map(({ durationMs }) => durationMs),
+    duration,
+  );
+  return [`medians of ${rangeText(counts)} starts of ${lengths}${runs[0]!.pairing ? turns : ""}`];
 }

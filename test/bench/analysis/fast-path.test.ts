@@ -2,7 +2,6 @@ import { expect, test } from "vitest";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import { fastPathNotes } from "../../../src/bench/analysis/fast-path.ts";
 import type { RunResult } from "../../../src/bench/result/result.ts";
-import { planSweep } from "../../../src/bench/sweep/plan.ts";
 import { run } from "../../report/fixture.ts";
 import { flagsOf } from "../../support/flags.ts";
 
@@ -15,13 +14,13 @@ const explain = async (typed: string, replicas: number, set: string[] = [], chan
       name,
       runs: [run(0, { protocol: name, replicas, paths, conflictRate, ...(alwaysFast && { alwaysFast }), ...changes })],
     })),
-  );
+  ).map(({ text, remedy }) => `${text}; ${remedy}`);
 };
 
 test.each([
-  ["epaxos", 3, /^epaxos: .* with 3 replicas .* use --replicas 5 or sweep --plan conflict-rate$/],
+  ["epaxos", 3, /^epaxos: .* with 3 replicas .* use --replicas 5$/],
   ["a=epaxos,b=epaxos", 3, /^a, b: .* with 3 replicas /],
-  ["atlas", 3, / with f=1 .* use --set atlas\.f=2 with --replicas 5 or sweep --plan conflict-rate$/],
+  ["atlas", 3, / with f=1 .* use --set atlas\.f=2 with --replicas 5$/],
   ["atlas", 7, / with f=1 .* use --set atlas\.f=2$/],
 ])("%s with %i replicas explains once why it has no slow path, and what has one", async (typed, replicas, note) => {
   expect(await explain(typed, replicas)).toEqual([expect.stringMatching(note)]);
@@ -32,12 +31,6 @@ test("nothing is explained if it was chance, if there were no conflicts, or if a
   expect(await explain("atlas", 5, ["f=2"])).toEqual([]);
   expect(await explain("epaxos", 3, [], { conflictRate: { nominal: 0, measured: 0 } })).toEqual([]);
   expect(await explain("epaxos", 3, [], { paths: { fast: 9, slow: 1, fastRate: 0.9 } })).toEqual([]);
-});
-
-test("the plan that the note names has five replicas", async () => {
-  const flags = flagsOf({ protocol: ["epaxos"] });
-  const { points } = await planSweep({ flags, typed: new Set(["protocol"]), vary: [], plan: "conflict-rate" }, ".");
-  expect(new Set(points.map(({ plan }) => plan.replicas))).toEqual(new Set([5]));
 });
 
 test("a share that is printed as 100.0 % is explained, even if one command timed out", async () => {
