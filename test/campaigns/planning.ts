@@ -90,7 +90,7 @@ export async function plannerIn(checkout: string): Promise<(command: string) => 
     const parsed = await parse(argv, { flags: (await load(`cli/commands/${name}.ts`)).default.flags });
     const { vary, plan, ...rest } = parsed.flags;
     const typed = typedIn(parsed.flags, parsed.metadata);
-    if (name === "run") return { points: [{ plan: await planRun(rest, typed, argv) }] };
+    if (name === "run") return { points: [{ plan: await planRun(rest, typed) }] };
     return planSweep({ flags: rest, typed, vary, plan }, process.cwd());
   };
   const portable = (text: string): string => text.replaceAll(checkout, "");

@@ -22,7 +22,7 @@ export class Refused extends Error {}
 export async function jobsOfCommand([name, ...words]: Command): Promise<PlannedJob[]> {
   if (name === "run") {
     const { flags, metadata } = await parse(words, { flags: Run.flags });
-    return jobsOf(await planRun(flags, typedIn(flags, metadata), words));
+    return jobsOf(await planRun(flags, typedIn(flags, metadata)));
   }
   const { flags, metadata } = await parse(words, { flags: Sweep.flags });
   const { vary, plan: file, ...run } = flags;

@@ -82,7 +82,7 @@ describe("the terminal", () => {
       expect.arrayContaining([
         "protocol-1  0.970 [0.959, 0.981]  slower",
         "protocol-1  1.031 [1.019, 1.043]  slower",
-        "protocol-2  1.020 [0.914, 1.138]  too close to call",
+        "protocol-2  1.020 [0.914, 1.138]  too few repeats to tell",
         "protocol-3  1.300 [1.285, 1.315]  faster",
       ]),
     );
