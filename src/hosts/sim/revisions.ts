@@ -29,6 +29,8 @@ export interface Behaviour {
   readonly roundCardTime: (micros: number) => Micros;
   /** The clients' timeout follows their replies, and they go on with the replica that answers. Otherwise see former-retries.ts. */
   readonly adaptsTimeouts: boolean;
+  /** Only a reply at its own site ends the time for which a slow reply lengthens the timeout. */
+  readonly keepsSlowReplies: boolean;
 }
 
 const lowestAmongEquals = (topology: Topology, replicas: number, site: number): ReplicaId[] =>
@@ -49,6 +51,7 @@ const revision0: Behaviour = {
   losesPackets: false,
   roundCardTime: Math.ceil,
   adaptsTimeouts: false,
+  keepsSlowReplies: true,
 };
 const revision1: Behaviour = { ...revision0, noticesCrashes: true, nearestFirst };
 const revision2: Behaviour = { ...revision1, competes: true };
@@ -59,6 +62,7 @@ const revision6: Behaviour = { ...revision5, lockRules: { waitsInLine: true, all
 const revision7: Behaviour = { ...revision6, roundCardTime: Math.round };
 const revision8: Behaviour = { ...revision7, adaptsTimeouts: true };
 const revisions = [revision0, revision1, revision2, revision3, revision4, revision5, revision6, revision7, revision8];
+revisions.push({ ...revision8, keepsSlowReplies: false });
 
 export const latestRevision = revisions.length - 1;
 

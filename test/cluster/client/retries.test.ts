@@ -72,6 +72,20 @@ describe("the timeout", () => {
     near.replied(millisecond, 3 * second);
     expect([near.remaining(0), far.remaining(0)]).toEqual([timeout, 12 * second]);
   });
+
+  test.each([
+    [false, timeout],
+    [true, 12 * second],
+  ])(
+    "of a silent site forgets a slow reply when others get fast ones, unless an old case keeps it: %s",
+    (keeps, left) => {
+      const all = new AdaptiveTimeout(timeout);
+      const [silent, served] = [new AdaptiveTimeout(timeout, all, keeps), new AdaptiveTimeout(timeout, all, keeps)];
+      silent.replied(3 * second, 3 * second);
+      served.replied(millisecond, 9 * second);
+      expect(silent.remaining(0)).toBe(left);
+    },
+  );
 });
 
 /** Returns two sessions of a client whose latest reply took `slowest`. `take` returns what they have sent and counted. */
