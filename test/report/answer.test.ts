@@ -85,7 +85,7 @@ describe("the question", () => {
       [0, 1].map((id) => localRun(id, 1, { transactions: { commits: 1, commitsPerSec: 1 } })),
       "commit rate",
     ],
-    ["a failure", [run(0, crashed), run(1, crashed)], "wait"],
+    ["a failure", [run(0, crashed), run(1, crashed)], "after how long"],
     ["a failure in an older result", [0, 1].map((id) => run(id, { faults: faultsOf(crash) })), "stall"],
     ...["crash", "slow"].map((type): [string, RunResult[], string] => [
       `the step ${type} in the warm-up`,
@@ -142,16 +142,9 @@ describe("the sentences", () => {
 describe("what matters most comes first", () => {
   test("one run shows that a protocol stopped serving, and it has no value that could win", () => {
     const result = resultOf(run(0, stopped), run(1, crashed));
-    const [served, waits] = answerOf(result).parts.map(({ table }) => table);
-    expectTexts(said(result), /Protocol B.* 1\sms/);
-    for (const text of outputsOf(result)) expectInOrder(text, served.title, waits.title);
-    for (const { cells } of [served, waits]) expect(cells.at(-1)).toEqual(["Protocol A", "stopped"]);
-    expect(said(result).join()).not.toContain("Protocol A");
-  });
-
-  test("a protocol is not said to have served in a case that it did not run", () => {
-    const runs = overConflicts(run(0, stopped), run(1, crashed), run(2, crashed)).slice(0, -1);
-    expectTexts(said(decidedBy(undefined, runs)).slice(0, 1), /^(?!.*Protocol [AC]).*Protocol B.* 1 ms/);
+    const [served] = answerOf(result).parts.map(({ table }) => table);
+    expectTexts(said(result), /^Protocol A stopped/);
+    expect(served.cells[1].slice(0, 2)).toEqual(["Protocol A", "stopped"]);
   });
 
   test("a failed check stands before the answer, and its protocol does not win", () => {

@@ -2,9 +2,10 @@ import { expect, test } from "vitest";
 import { compareResults } from "../../src/bench/analysis/comparison.ts";
 import { leadOf, sampleOf } from "../../src/bench/analysis/lead.ts";
 import { longestWait } from "../../src/bench/result/metric.ts";
+import { csvOf } from "../../src/bench/result/result-csv.ts";
 import { throughputMeasure, waitMeasure } from "../../src/report/series/measures.ts";
 import { answersOf } from "../../src/report/terminal/answer.ts";
-import { alertsIn, decidedBy, figuresOf, run, sourceOf, standingOf } from "./fixture.ts";
+import { decidedBy, figuresOf, run, sourceOf } from "./fixture.ts";
 
 const events = [{ atMs: 1000, fault: { type: "cut", from: 0, to: 1 } }];
 
@@ -31,30 +32,36 @@ const runsOf = (protocol, wait, cutOff, site = {}) =>
 
 const leadBetween = (a, b, measure = waitMeasure) => leadOf(sampleOf(measure, a), sampleOf(measure, b));
 
-test("the wait leaves out the sites that were cut off, unless all were, or the result does not say", () => {
-  const all = [runsOf(0, 900, 2), runsOf(0, 900, 5), runsOf(0, 900, 2, { cutOff: undefined })];
-  expect(all.map(([first]) => first.longestWaitMs)).toEqual([900, 5000, 5000]);
+test("the wait covers the sites that were cut off, also in the CSV file of a result that stored less", () => {
+  const [first] = runsOf(0, 900, 2);
+  const [names, values] = csvOf([{ ...first, longestWaitMs: 900 }], [])
+    .split("\n")
+    .map((line) => line.split(","));
+  expect([first.longestWaitMs, values[names.indexOf("longestWaitMs")]]).toEqual([5000, "5000"]);
 });
 
 test.each([
+  [0, 0, { kind: "ahead" }],
   [2, 0, { kind: "undecided", reason: "cutOff" }],
-  [2, 2, { kind: "ahead" }],
-  [0, 2, { kind: "ahead" }],
-])("the shorter wait with %i sites cut off, against %i, is %j", (ours, theirs, lead) =>
+  [2, 2, { kind: "undecided", reason: "cutOff" }],
+  [0, 2, { kind: "undecided", reason: "cutOff" }],
+])("the wait with %i sites cut off, against %i, is %j", (ours, theirs, lead) =>
   expect(leadBetween(runsOf(0, 900, ours), runsOf(1, 2000, theirs))).toMatchObject(lead),
 );
+
+test.each([
+  [0, { kind: "ahead" }],
+  [1, { kind: "undecided", reason: "targets" }],
+])("the wait with the target 0, against one with the target %i, is %j", (theirs, lead) => {
+  const hitting = (target, runs) =>
+    runs.map((one) => ({ ...one, sites: one.sites.with(target, { ...one.sites[target], healthy: false }) }));
+  expect(leadBetween(hitting(0, runsOf(0, 900, 0)), hitting(theirs, runsOf(1, 2000, 0)))).toMatchObject(lead);
+});
 
 test("other measures cover all sites, so they are ranked", () =>
   expect(leadBetween(runsOf(0, 900, 2), runsOf(0, 2000, 0), throughputMeasure).reason).not.toBe("cutOff"));
 
-test("a protocol that stopped does not keep one that cut off sites from being the best", () => {
-  const timeline = { windowMs: 100, completed: Array(100).fill(10).fill(0, 10) };
-  const stopped = runsOf(2, 9000, 0).map((one) => ({ ...one, timeline }));
-  const entries = [runsOf(0, 900, 2), runsOf(1, 2000, 2), stopped].map((runs, at) => ({ name: "abc"[at], runs }));
-  expect(standingOf(waitMeasure, entries).best.map(({ name }) => name)).toEqual(["a"]);
-});
-
-test("compare does not call a wait better that leaves out more sites", () => {
+test("compare does not judge a wait if a healthy site was cut off", () => {
   const [{ metrics }] = compareResults(runsOf(0, 2000, 0), runsOf(0, 900, 2)).points;
   expect(metrics.find(({ metric }) => metric === "longestWait")).toMatchObject({
     verdict: "unclear",
@@ -62,17 +69,14 @@ test("compare does not call a wait better that leaves out more sites", () => {
   });
 });
 
-test("the answer, its caption and its figure count the sites, name the timeout, and star the best of the others", () => {
-  const runs = [...runsOf(0, 900, 2), ...runsOf(1, 1500, 0), ...runsOf(2, 3000, 0, { maxIncludesTimeout: true })];
-  const result = decidedBy("longestWait", runs);
-  const [answer] = answersOf(result);
-  const { cells, caption } = answer.parts[1].table;
-  expect(cells.slice(1).map(([, cell]) => cell)).toEqual(["†902", "*1,502", "3,002"]);
-  const figure = JSON.stringify(figuresOf(sourceOf(result))[0]);
-  expect(figure).toContain("(2 sites cut off)");
-  expect(answer.parts[0].table.cells[1]).toEqual([cells[1][0], "5 of 5", "Virginia, Oregon"]);
-  for (const text of [caption.join(" "), figure]) expect(text).toContain(`2 sites for ${cells[1][0]}.`);
-  for (const text of [alertsIn(answer).join(" "), caption.join(" "), figure]) {
-    expect(text).toMatch(new RegExp(`clients' timeout of at least 2 s[^.]*: ${cells[3][0]}\\.`));
-  }
+test("the table is then the whole answer, and the figure says what the wait may include", () => {
+  const result = decidedBy("longestWait", [...runsOf(0, 900, 2), ...runsOf(1, 1500, 0), ...runsOf(2, 3000, 0)]);
+  const [{ parts }] = answersOf(result);
+  expect(parts.flatMap(({ table }) => table?.cells.slice(1) ?? []).map((row) => row.slice(1))).toEqual([
+    ["Virginia and Oregon", "5,000 (5,000)"],
+    ["–", "1,502 (1,504)"],
+    ["–", "3,002 (3,004)"],
+  ]);
+  expect(parts.flatMap(({ sentences }) => sentences)).toEqual([]);
+  expect(JSON.stringify(figuresOf(sourceOf(result))[0])).toContain("may include the clients' timeout of 2 s");
 });

@@ -1,9 +1,8 @@
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { answerFieldsOf } from "../../src/bench/analysis/answer-fields.ts";
-import { flawBeside, sampleOf } from "../../src/bench/analysis/lead.ts";
 import { longestWait } from "../../src/bench/result/metric.ts";
 import { recoveredLatencyOf } from "../../src/bench/analysis/served.ts";
 import { stallsAt } from "../../src/bench/run/site-service.ts";
@@ -70,53 +69,62 @@ test("only a run that served no site has stopped", () =>
 test("a run names the sites before its figures, and no warning repeats them", () => {
   const answers = answersOf(resultOf(...runs));
   expect(rowsOf(answers[0].parts[0])).toEqual([
-    "Protocol C | 5 of 5 | none | Virginia, Oregon | 50",
-    "Protocol B | 3 of 5 | Virginia, Oregon | Virginia, Oregon | 20",
-    "Protocol A | stopped | all | – | –",
+    "Protocol A | stopped | – | no end | –",
+    "Protocol B | Virginia and Oregon | Virginia and Oregon | no end | 20",
+    "Protocol C | Virginia and Oregon | – | 900 | 50",
   ]);
   expect(answers[0].notes.filter(isDoubt)).toEqual([]);
-  expect(briefSummary(runs, [], servedOfRun(answers))).toMatch(
-    /3 of 5[^]*ops\/s.*longest wait[^]* stopped\n.* 100 ms \(3 of 5 sites\)\n/,
-  );
+  expect(briefSummary(runs, [], servedOfRun(answers))).toMatch(/longest wait[^]*no end[^]*ops\/s/);
 });
 
-test("a sweep counts the sites first, and a short wait or latency at few sites says so, and does not win", () => {
-  const [served, waits, recovered] = answersOf(sweep)[0].parts.map(rowsOf);
-  expect(served).toEqual([
-    "Protocol C | 5 of 5 (2) | 5 of 5 (0)",
-    "Protocol B | 3 of 5 (2) | 5 of 5 (0)",
-    "Protocol A | stopped | 5 of 5 (0)",
-  ]);
-  expect(waits[1]).toMatch(/^Protocol B \| †?100 \(3 of 5 sites\)/);
-  const [few, all] = [runs[1], runs[2]].map((one) => sampleOf(longestWait, [one]));
-  expect([flawBeside(few, [all]), flawBeside(all, [few])]).toEqual(["cutOff", null]);
-  expect(recovered).toEqual([
-    "Protocol C | 50 | 50",
-    "Protocol B | 20 (3 of 5 sites) | 50",
-    "Protocol A | stopped | 50",
-  ]);
-  expect(answerScreen(sweep)).toMatch(/Sites served[^]*Longest wait[^]*Only Protocol C served all sites/);
+test("a sweep has one table for each scenario", () => {
+  const tables = answersOf(sweep)[0].parts.filter(({ table }) => table);
+  expect(tables.map(({ table }) => table.title.split(":")[0])).toEqual(["ring", "star"]);
+  expect(rowsOf(tables[1])).toEqual(["A", "B", "C"].map((name) => `Protocol ${name} | 900 | 50`));
+  expect(answerScreen(sweep)).toMatch(/A stopped in scenario ring[^]*B served 3 of 5 sites in scenario ring/);
 });
 
 test.each([
-  [[0, 0], "Each protocol served all sites."],
-  [[2, 4], "Protocol A served the most sites."],
-  [[2, 2], "No protocol served all sites."],
-  [[5, 5], "No protocol went on serving."],
-])("with %j sites unserved, the answer begins with: %s", (counts, text) => {
+  [[0, 0], []],
+  [
+    [2, 4],
+    ["Protocol A served 3 of 5 sites during the fault.", "Protocol B served 1 of 5 sites during the fault."],
+  ],
+  [[5, 5], ["Protocol A and Protocol B stopped during the fault."]],
+])("with %j sites unserved, the answer says %j", (counts, texts) => {
   const [{ parts }] = answersOf(resultOf(...counts.map((count, id) => runWith(id, count))));
-  expect(parts[1].sentences[0].text).toBe(text);
+  expect(parts[1].sentences.flatMap(({ text, stretch }) => (stretch ? [] : text))).toEqual(texts);
 });
 
-test("an older result counts its sites, and claims nothing about those cut off or about latency", () => {
+test("a wait is a lower bound if a request got no reply", () => {
+  const one = runWith(0, 0, { unknown: 1 });
+  const [{ parts }] = answersOf(resultOf(one, runWith(1, 0)));
+  expect(rowsOf(parts[0])).toEqual(["Protocol A | ≥ 900 | 50", "Protocol B | 900 | 50"]);
+});
+
+test("no table splits at 80 characters with the longest names of regions", () => {
+  const names = ["ap-northeast-1", "ap-northeast-2", "ap-southeast-1", "ap-southeast-2", "ap-northeast-3"];
+  const leaders = [0, 3].map((replica) => ({ atMs: 1000 * replica, replica, site: names[replica] }));
+  const renamed = runs.map((one) => ({
+    ...one,
+    leaders,
+    sites: one.sites.map((site, index) => ({ ...site, site: names[index], healthy: index < 4 })),
+  }));
+  vi.spyOn(process, "stdout", "get").mockReturnValue({ isTTY: true, columns: 80 });
+  const lines = servedOfRun(answersOf(resultOf(...renamed)))[0].split("\n");
+  expect(lines.filter((line) => line.startsWith("─")).map((line) => line.split("  ").length)).toEqual([7]);
+  expect(Math.max(...lines.map(({ length }) => length))).toBeLessThanOrEqual(80);
+});
+
+test("an older result names its unserved sites, and claims nothing about replicas or about latency", () => {
   const older = runs.map((one) => ({
     ...one,
     sites: one.sites.map((site) => ({ ...site, timeline: undefined, cutOff: undefined })),
   }));
   expect(rowsOf(answersOf(resultOf(...older))[0].parts[0])).toEqual([
-    "Protocol C | 5 of 5 | none",
-    "Protocol B | 3 of 5 | Virginia, Oregon",
-    "Protocol A | stopped | all",
+    "Protocol A | stopped | – | no end",
+    "Protocol B | – | Virginia and Oregon | no end",
+    "Protocol C | – | – | 900",
   ]);
 });
 
@@ -160,20 +168,18 @@ test("the other tables agree with the answer, and all have rows", () => {
   expect(inBrief(setting).join()).toContain("ask=own");
 });
 
-test("a paper names its tables of service, and each panel's caption has its notes", async () => {
+test("a paper names its tables of service, marks no wait as the best, and has the notes in each caption", async () => {
   const folder = mkdtempSync(join(tmpdir(), "paxbench-paper-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const both = [0, 1].flatMap((conflict) => sweep.runs.map((one) => ({ ...one, varied: { ...one.varied, conflict } })));
   const source = sourceOf(decidedBy("longestWait", both));
   const files = await renderPaper([source], [{ ...sectionsOf(source)[0], figures: [] }], folder);
-  const names = files.slice(0, 6).map((file) => /table-([a-z]+)/.exec(file)[1]);
-  expect(names).toEqual(["served", "served", "best", "best", "recovered", "recovered"]);
-  const first = readFileSync(join(folder, files[0]), "utf8");
-  expect(first).toContain("A site is cut off if");
-  expect(first).toContain("{@{}lrr@{}}");
+  const names = files.map((file) => /table-([a-z]+)/.exec(file)?.[1]);
+  expect(names.filter((name) => ["served", "best"].includes(name))).toEqual(["served", "served"]);
+  expect(readFileSync(join(folder, files[0]), "utf8")).toContain("second half of a fault");
 });
 
-test("a ramp counts the sites before it gives the highest rates", () => {
+test("a ramp names the sites before it gives the highest rates", () => {
   const steps = [10, 20].flatMap((rate) => runs.map((one) => ({ ...one, varied: { rate } })));
   const knees = runs.map(({ protocol }) => ({
     protocol,
@@ -183,10 +189,10 @@ test("a ramp counts the sites before it gives the highest rates", () => {
     rule: "all requests are answered",
   }));
   const ramp = { ...decidedBy("throughput", steps), knees };
-  expect(saturationSummary(ramp, "brief")).toMatch(/3 of 5[^]*sustained none/);
+  expect(saturationSummary(ramp, "brief")).toMatch(/sites not served[^]*sustained none/);
   const [{ answer }] = sectionsOf(sourceOf(ramp));
   expect(answer.parts.map(({ table }) => table.title)).toEqual([
-    expect.stringContaining("Sites served"),
+    expect.stringContaining("ring: "),
     "Highest sustained rates",
   ]);
 });

@@ -8,7 +8,7 @@
  * - `<!-- table: MEASURE -->` precedes a table. The page chooses its rows, and each begins with a protocol or a
  *   published figure in back quotes, or with a kind of read if that varies. A sweep has a column for each point. A row whose
  *   label ends in "closed form" gets the values of closed-forms.ts. A cell with "–" stays as it is.
- * - `<!-- table: served -->` precedes a copy of the table of the sites served, as the command prints it.
+ * - `<!-- table: served:SCENARIO -->` precedes a copy of the table of that scenario, as the command prints it.
  * - `<!-- table: variations -->` precedes a table whose rows have further flags of the sweep in their second column, and
  *   who wins with those in their third. A row's `--plan` replaces that of the command.
  * - `<!-- plot: NAME -->` precedes an image, which becomes a copy of that plot. With `NAME over closed form`, that form is
@@ -140,7 +140,8 @@ const refreshed = async (text: string, images: string): Promise<string> => {
   for (const [, folder] of text.matchAll(/<!-- example: (\S+) -->/g))
     writeExample(dirname(plots!), join(images, folder!));
   return text.replaceAll(/(?<=<!-- table: (\S+) -->\n)(?:\|.*\n)+/g, (table, measure: string) => {
-    if (measure === "served") return servedTable(table, readResult(result, "."));
+    if (measure.startsWith("served:"))
+      return servedTable(table, measure.slice("served:".length), readResult(result, "."));
     if (measure === "variations")
       return variationTable(table, commands.at(-1)!, (words) => readResult(resultOf(words), "."));
     return measure === "agreement"

@@ -86,9 +86,10 @@ export const sweepTable = (
   return tableOf([head![0]!, ...points.map(([point]) => point)], filled);
 };
 
-/** Returns the answer's own table of the sites served. Only the page's first heading stays. */
-export const servedTable = (table: string, result: ResultFile): string => {
-  const [head, ...rows] = answersOf(result)[0]!.parts.find(({ service }) => service === "served")!.table!.cells;
+/** Returns the answer's own table of a scenario. Only the page's first heading stays. */
+export const servedTable = (table: string, scenario: string, result: ResultFile): string => {
+  const tables = answersOf(result)[0]!.parts.flatMap((part) => (part.isService ? part.table! : []));
+  const [head, ...rows] = tables.find(({ title }) => title.startsWith(`${scenario}:`))!.cells;
   return tableOf(head!.with(0, rowsOf(table)[0]![0]!), rows);
 };
 

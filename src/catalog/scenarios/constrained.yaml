@@ -1,5 +1,5 @@
 name: constrained
-summary: "at 1.5 s all links are cut, except those of three followers to a fourth, which lost the leader at 1 s"
+summary: "follower1 loses leader at 1 s, and from 1.5 s on only follower1 reaches a majority; any others are cut off"
 needs: { replicas: 5 }
 # Times count from the end of the warm-up.
 # The half second is half of an election timeout: time for the log to fall behind, too short for a new leader.

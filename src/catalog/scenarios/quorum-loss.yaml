@@ -1,5 +1,5 @@
 name: quorum-loss
-summary: "from 1 s on, four replicas reach only a follower, which alone reaches a majority; any others are cut off"
+summary: "from 1 s on, only follower1 reaches a majority; any others are cut off"
 needs: { replicas: 5 }
 # Times count from the end of the warm-up.
 steps:

@@ -1,5 +1,5 @@
 name: ring
-summary: "from 1 s on, five replicas form a ring, so each sees a different majority; any other replicas are cut off"
+summary: "from 1 s on, leader, follower1, follower2, follower3 and follower4 form a ring; any others are cut off"
 needs: { replicas: 5 }
 # Times count from the end of the warm-up.
 steps:

@@ -42,7 +42,9 @@ export class AnnotatedSvgRenderer extends SVGStringRenderer {
     const attributes = super.attr(mark, item, emitters, tag);
     if (mark.marktype === "group") return attributes;
     const name = mark.role === "legend-symbol" ? item.datum?.value : [item.text ?? []].flat().join(" ");
-    if (this.#series.has(name)) return { ...attributes, "data-label": name };
+    // The heading of a panel may go on with its setting, or with a remark.
+    const label = this.#series.has(name) || mark.role !== "title-text" ? name : String(name).split(/[,:] /)[0];
+    if (this.#series.has(label)) return { ...attributes, "data-label": label };
     const series = item.datum?.protocol ?? item.datum?.series;
     const own = { ...attributes, "data-series": series };
     if (item.tooltip === undefined) return own;

@@ -12,8 +12,8 @@ import { hover } from "./hover.ts";
 import { boldRatio, legendOf, lookUp, spoken, wrap } from "./labels.ts";
 import { withLapse } from "./lapses.ts";
 import { type Medium, partOf, smallestText, stretched } from "./medium.ts";
-import { type State, stretchesAt } from "./service.ts";
-import { alarm, axisTitle, frame, ink, planned } from "./theme.ts";
+import { medianRun, type State, stretchesAt } from "./service.ts";
+import { alarm, axisTitle, frame, ink, noReply, planned } from "./theme.ts";
 
 const box = "M-1.2,-1.2H1.2V1.2H-1.2Z";
 const line = "M-1.2,-.4H1.2V.4H-1.2Z";
@@ -21,8 +21,8 @@ const line = "M-1.2,-.4H1.2V.4H-1.2Z";
 /** The states differ in brightness, so that they can be told apart in grey. */
 const marks = {
   served: { colour: "#a6d4ec", symbol: box },
-  slow: { colour: "#dd7500", symbol: box },
-  "no reply": { colour: ink, symbol: box },
+  "slower than before": { colour: "#dd7500", symbol: box },
+  "no reply": { colour: noReply, symbol: box },
   "no request": { colour: "#f0f0f0", symbol: box },
   fault: { colour: alarm, symbol: line },
   "operator's request": { colour: planned, symbol: line },
@@ -70,11 +70,11 @@ export function serviceBySite(key: string | null, setting: Setting, medium: Medi
   const texts = headings.map((text) => (fitted(text).length === 1 ? [text] : text.split(/(?<=:) /).flatMap(fitted)));
   const header = { labelAnchor: "start", labelExpr: lookUp(headings, texts), labelPadding: 2, titleOrient: "bottom" };
   const seconds = Math.max(...all.map(({ run }) => run.durationMs)) / 1000;
-  const kinds = new Set(["served", "slow", "no reply", ...values.map(({ kind }) => kind)]);
+  const kinds = new Set(["served", "slower than before", "no reply", ...values.map(({ kind }) => kind)]);
   const repeats = Math.max(...all.map(({ count }) => count));
   const said = [
     ...(repeats > 1 ? [`Of ${repeats} runs, a panel shows the one whose longest wait is the median.`] : []),
-    "Slow means about twice the site's latency before the fault, or more.",
+    "Slower means about twice the same site's latency before the fault, or more.",
   ];
   const notes = [
     ...(kinds.has("leader") ? ["A diamond marks where and when a replica became the leader."] : []),
@@ -123,10 +123,6 @@ function layers(seconds: number, width: number, sites: readonly string[], color:
     layer("datum.kind === 'leader'", { type: "point", ...diamond, ...tip }, { x, y }),
   ];
 }
-
-/** Of two runs in the middle it takes the worse. A run in which a request was never answered has no longest wait. */
-const medianRun = (runs: readonly RunResult[]): RunResult =>
-  runs.toSorted((a, b) => (a.longestWaitMs ?? Infinity) - (b.longestWaitMs ?? Infinity) || 0)[runs.length >> 1]!;
 
 function rowsOf(run: RunResult) {
   const row = (kind: string, site: string | null, fromMs: number, toMs: number, text: string) => {

@@ -1,10 +1,11 @@
 /** Divides a site's timeline into the stretches in which it was served, was slow, had no reply or had no request. */
 import { harnessOptionOf } from "../../bench/result/harness-option.ts";
 import { median } from "../../bench/result/interval.ts";
+import { waitAt } from "../../bench/result/metric.ts";
 import type { RunResult, SiteResult } from "../../bench/result/result.ts";
 import { sum } from "../../sdk/core/lists.ts";
 
-export type State = "served" | "slow" | "no reply" | "no request";
+export type State = "served" | "slower than before" | "no reply" | "no request";
 
 export interface Stretch {
   readonly state: State;
@@ -33,9 +34,17 @@ const meanOf = (windows: readonly Window[]): number =>
   sum(windows.map(({ replies, ms }) => replies * ms)) / repliesIn(windows);
 const typicalOf = (windows: readonly Window[]): number => median(windows.map(({ ms }) => ms)) || 0;
 
+/** All figures over time draw this run. Of two in the middle it is the worse. A run with an unanswered request has no longest wait. */
+export const medianRun = (runs: readonly RunResult[]): RunResult =>
+  runs.toSorted((a, b) => (waitAt(a) ?? Infinity) - (waitAt(b) ?? Infinity) || 0)[runs.length >> 1]!;
+
 export function stretchesAt(site: SiteResult, run: RunResult): Stretch[] {
   if (site.timeline === undefined) return [{ state: "no request", fromMs: 0, toMs: run.durationMs, meanMs: null }];
-  const { windowMs, completed, meanMs } = site.timeline;
+  const { windowMs, meanMs } = site.timeline;
+  // The replies in a standstill answer retries of requests that were executed before it, which is no service.
+  const completed = site.timeline.completed.map((replies, at) =>
+    run.faults?.standstills?.some(({ fromMs, toMs }) => fromMs <= at * windowMs && at * windowMs < toMs) ? 0 : replies,
+  );
   const windowsIn = (from: number, to: number): Window[] =>
     completed
       .slice(from, to)
@@ -56,7 +65,7 @@ export function stretchesAt(site: SiteResult, run: RunResult): Stretch[] {
     // A single slow request is no change of service, unless it is very slow.
     const [ms, level] = [all[at]?.ms ?? 0, typicalOf(all.slice(Math.max(0, at - 2), at + 3))];
     isSlow = isSlow ? level > slowUntil * usualMs : Math.min(ms, level) > slowFrom * usualMs;
-    const state = isSlow || ms > noReplyFrom * usualMs ? "slow" : "served";
+    const state = isSlow || ms > noReplyFrom * usualMs ? "slower than before" : "served";
     // A site that has become slow has empty windows between all its replies.
     const aroundMs = Math.max(typicalOf(all.slice(Math.max(0, at - 3), at)), typicalOf(all.slice(at + 1, at + 4)));
     const waited = waits(from, to);
@@ -64,7 +73,7 @@ export function stretchesAt(site: SiteResult, run: RunResult): Stretch[] {
       waited * windowMs > Math.max(noReplyFrom * usualMs, Math.min(longestPauseMs, noReplyFrom * aroundMs));
     const isSteady = !isLong && all.length > 0 && (to - from) * windowMs <= idleFromMs;
     const isDelayed = waited * windowMs > slowFrom * usualMs;
-    states.fill(isLong ? "no reply" : isDelayed ? "slow" : state, isSteady ? from : to - waited, to);
+    states.fill(isLong ? "no reply" : isDelayed ? "slower than before" : state, isSteady ? from : to - waited, to);
     states.fill(state, to, to + 1);
   }
 

@@ -1,5 +1,6 @@
 /** The CSS of the report's pages. */
 import { turnLength } from "../figures/lines.ts";
+import { noReply } from "../figures/theme.ts";
 
 /** The page follows the reader's light or dark setting on screen, and is always light in print. */
 export const style = `
@@ -9,6 +10,8 @@ export const style = `
   :root { color-scheme: dark; --ink: #e8e8e8; --muted: #a6a6a6; --paper: #1a1a1a; --shade: #2a2a2a; --line: #444;
     --bad: #ff8a95; --good: #4fc3a1; --link: #7cc0f0; }
   svg, .spot { filter: invert(.9) hue-rotate(180deg); }
+  /* Black would turn white, which does not look like an outage. */
+  [fill="${noReply}"] { fill: #ff3838; }
 }
 * { box-sizing: border-box; }
 body { margin: 1rem auto; padding: 0 1.5rem; max-width: 84rem; color: var(--ink); background: var(--paper);
@@ -116,6 +119,9 @@ body:has(.protocols input:not(:checked)) [data-series][opacity="0"] { opacity: 1
   .said > p { font-size: 1.1em; }
   h2 { margin-top: 1.2rem; }
   .answer table { font-size: 13px; }
+  /* The figure of the sites follows the first sentence. */
+  .story:has([id^="service-by-site"]) { display: flex; flex-direction: column; > div { display: contents; } }
+  .said > :first-child, .story [id^="service-by-site"] { order: -1; }
 }
 @media print {
   #protocols, .tip, .spot { display: none; }

@@ -1,4 +1,5 @@
 /** Lays out tables for the terminal, and formats the numbers in them. */
+import { lines } from "../text.ts";
 import { folded, red, terminalWidth } from "./terminal.ts";
 
 /** A column's cells, starting with the header. Each cell is a list of lines. */
@@ -61,7 +62,9 @@ const filled = (columns: readonly Column[], room: number): Column[][] => {
 const narrowest = 16;
 
 const columnOf = (texts: readonly string[], room: number, left: boolean): Column => {
-  const cells = texts.map((text) => folded(text, room));
+  // The name of a region is one word, which may still be too long.
+  const broken = (line: string): string[] => (/^[a-z]{2}-/.test(line) ? lines(line.split(/(?<=-)/), "", room) : [line]);
+  const cells = texts.map((text) => folded(text, room).flatMap(broken));
   return {
     cells,
     width: Math.max(...cells.flat().map(({ length }) => length)),

@@ -222,17 +222,3 @@ test("with ask=own, a healthy site may still wait for a failover that outlasts t
   const one = withFirstSite({ ...silent(990, 5090), max: 3900 });
   expect(unservedSites({ ...one, failureDetection, options: { ask: "own" } })).toEqual([]);
 });
-
-test.each([
-  ["the fault's target, whose clients wait for longer than the fault", false, "nearest", 5000, 5000],
-  ["the same with a timeout within the fault", false, "nearest", 2000, undefined],
-  ["the same with clients that never switch", false, "own", 5000, undefined],
-  ["a healthy site", true, "nearest", 5000, undefined],
-])("only the timeout that left a site unserved is named: %s", (_, healthy, ask, clientTimeoutMs, timeoutMs) => {
-  const one = withFirstSite({ ...silent(990, 5090), max: 3900 });
-  const sites = one.sites.with(0, { ...one.sites[0], healthy });
-  const failureDetection = { replicas: "none", clientTimeoutMs };
-  expect(unservedSites({ ...one, sites, failureDetection, options: { ask } }).map((site) => site.timeoutMs)).toEqual([
-    timeoutMs,
-  ]);
-});

@@ -2,9 +2,9 @@
 import { expect, test } from "vitest";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import { sampleOf } from "../../../src/bench/analysis/lead.ts";
-import { cutOffIn, metricNamed } from "../../../src/bench/result/metric.ts";
+import { metricNamed } from "../../../src/bench/result/metric.ts";
 import { outageIn, unservedSites } from "../../../src/bench/analysis/outage.ts";
-import { includesTimeout } from "../../../src/report/series/waits.ts";
+import { servedIn } from "../../../src/bench/analysis/served.ts";
 import { flagsOf } from "../../support/flags.ts";
 import { saved } from "../../support/saved.ts";
 import { simulatedResult } from "../../support/simulated-result.ts";
@@ -43,8 +43,7 @@ test.each([
   const run = await simulated(protocol, flags);
   expect(cutOffOf(run)).toEqual(sites);
   expect(run.sites.every(({ healthy }) => healthy)).toBe(true);
-  const others = run.sites.filter((_, site) => !sites.includes(site));
-  expect(run.longestWaitMs).toBe(Math.max(...others.map(({ latencyMs }) => latencyMs.response.max)));
+  expect(run.longestWaitMs).toBe(Math.max(...run.sites.map(({ latencyMs }) => latencyMs.response.max)));
 });
 
 test.each(["leader-crash", "leader-isolated"])("the target of %s is cut off, and is not healthy", async (scenario) => {
@@ -60,15 +59,33 @@ test("if no replica serves, the sites of the crashed ones are not cut off", asyn
   expect(cutOffOf(run)).toEqual([]);
 });
 
-test("the wait of an old leader's clients depends on their timeout, so the longest wait leaves it out", async () => {
+test("an old leader's site is cut off, whatever its clients do", async () => {
   const sites = "eu-north-1,eu-west-2,us-east-1,ap-southeast-1,sa-east-1";
-  const waits = [];
   for (const setting of ["requestTimeout=2000", "requestTimeout=5000", "ask=own"]) {
     const run = await simulated("omnipaxos", { topology: undefined, sites, duration: "8s", set: [setting] });
-    expect([cutOffOf(run), outageIn(run), includesTimeout(run)], `with ${setting}`).toEqual([[0, 1], null, false]);
-    waits.push(run.longestWaitMs);
+    expect([cutOffOf(run), outageIn(run)], `with ${setting}`).toEqual([[0, 1], null]);
   }
-  expect(Math.max(...waits)).toBeLessThan(1.1 * Math.min(...waits));
+});
+
+test("one slow reply does not tie a site to its replica, whose disk has stalled", async () => {
+  const steps = "[{ at: 1s, slowDisk: { replica: follower, sync: 5s } }, { at: 9s, heal: all }]";
+  const scenario = saved(`name: stalled\nsteps: ${steps}`, "stalled.yaml");
+  const flags = {
+    topology: "epaxos5-aws-2020",
+    scenario,
+    clients: "2",
+    conflict: "0.1",
+    warmup: "2s",
+    duration: "10s",
+  };
+  expect(servedIn(await simulated("epaxos", flags))).toHaveLength(5);
+});
+
+test("faults in turn are each judged alone", async () => {
+  const steps = [1, 2, 0].map((replica, at) => `{ at: ${1 + 3 * at}s, pause: { replica: ${replica}, for: 2s } }`);
+  const scenario = saved(`name: turns\nsteps: [${steps.join()}]`, "turns.yaml");
+  const run = await simulated("epaxos", { replicas: "3", scenario, duration: "10s", set: ["ask=own"] });
+  expect([servedIn(run).length, run.sites.some(({ served }) => served)]).toEqual([2, false]);
 });
 
 test("a protocol that leaves cut-off sites unserved has not stopped, but cannot be ahead in latency", async () => {
@@ -85,7 +102,7 @@ test("a site without a replica is cut off with its nearest one", async () => {
 
 test("if clients are only at sites that are cut off, the wait covers those, and includes their timeout", async () => {
   const run = await simulated("raft", { topology: "even-20ms@C", leader: "A" });
-  expect([cutOffOf(run), includesTimeout(run)]).toEqual([[2], true]);
+  expect([cutOffOf(run), run.sites[2].maxIncludesTimeout]).toEqual([[2], true]);
   expect(run.longestWaitMs).toBeGreaterThan(2000);
 });
 
@@ -108,7 +125,7 @@ test.each([
 ])("%s in that overload stops no healthy site, although some miss a wave", async (scenario, times) => {
   const flags = flagsOf({ costs: "chain-osdi04", clients: "60", scenario, ...times });
   const run = await simulatedResult(await planOf(flags, "."));
-  expect([cutOffIn(run), outageIn(run)]).toEqual([0, null]);
+  expect([run.sites.some(({ healthy, cutOff }) => healthy && cutOff), outageIn(run)]).toEqual([false, null]);
 });
 
 test("the loss of a majority in that overload is an outage", async () => {

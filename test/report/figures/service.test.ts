@@ -69,7 +69,16 @@ test.each([
   ],
 ])("a site with %s", (_, openLoop, replies, expected) => {
   const stretches = stretchesAt(siteWith(replies), run(0, { faults, openLoop }));
-  expect(stretches.map(({ state, fromMs }) => `${state} ${fromMs / 1000}`).join(", ")).toBe(expected);
+  expect(
+    stretches.map(({ state, fromMs }) => `${state.replace("er than before", "")} ${fromMs / 1000}`).join(", "),
+  ).toBe(expected);
+});
+
+test("the replies in a standstill are no service", () => {
+  const standstills = [{ fromMs: 1000, toMs: 10_000 }];
+  const site = siteWith([...before, [3000, 2020]], 1);
+  const stretches = stretchesAt(site, run(0, { faults: { ...faults, standstills }, openLoop: closed }));
+  expect(stretches.map(({ state }) => state)).toEqual(["served", "no reply"]);
 });
 
 test.each([
@@ -107,7 +116,7 @@ test.for([
       kind.startsWith("no ") && [from + 0.15, (from + until) / 2, Math.min(until - 0.15, 7.6)].map(waitsAt);
     const ends = [from, ...replies.toSorted((a, b) => a - b), until];
     const pause = Math.max(...ends.slice(1).map((at, index) => at - ends[index]));
-    const seen = isWaiting ? { replies, isWaiting } : { isSteady: pause < (kind === "slow" ? 1.5 : 1.2) };
+    const seen = isWaiting ? { replies, isWaiting } : { isSteady: pause < (kind === "slower than before" ? 1.5 : 1.2) };
     const expected = isWaiting ? { replies: [], isWaiting: Array(3).fill(kind === "no reply") } : { isSteady: true };
     expect(seen, `${site}, ${kind} from ${from} s`).toEqual(expected);
   }
@@ -151,10 +160,20 @@ test("so does a comparison without a sweep, and other reports with a scenario ga
   expect(namesIn(resultOf(run(0, { faults })))).not.toContain("service-by-site");
 });
 
-test("of several seeds it shows the one with the median wait, and its leaders", () => {
+test("of several seeds, both figures over time show the one with the median wait, and its leaders", () => {
   const leaders = [0, 2].map((replica) => ({ replica, site: run(0).sites[replica].site, atMs: 1000 * replica }));
-  const runs = [900, null, 300, 700, 100].map((longestWaitMs, seed) => faulty(0, { longestWaitMs, seed, leaders }));
-  const [figure] = figuresOf(sourceOf(resultOf(...runs)));
+  const runs = [900, null, 300, 700, 100].map((max, seed) => {
+    const one = faulty(0, { seed, leaders, unknown: Number(max === null) });
+    const sites = one.sites.map(({ latencyMs, ...site }) => ({
+      ...site,
+      healthy: true,
+      latencyMs: { ...latencyMs, response: { ...latencyMs.response, max: max ?? 1 } },
+    }));
+    return { ...one, sites, timeline: { windowMs: 100, completed: Array(100).fill(seed + 1) } };
+  });
+  const figures = figuresOf(sourceOf(resultOf(...runs)));
+  const [figure, throughput] = [figures[0], figures.find(({ name }) => name === "throughput-over-time")];
+  expect(throughput.spec.data.values.find((row) => row.run === 0).rate).toBe(40);
   const marks = figure.spec.data.values.flatMap(({ kind, place }) => (kind === "served" ? [] : place));
   expect(marks).toEqual(["1 to 10 s, seed 3", "Virginia, at 0 s, seed 3", "Ireland, at 2 s, seed 3"]);
   expect(metaOf(figure).notes[0]).toMatch(/5 runs.*median/);

@@ -18,10 +18,16 @@ import { kinds, kindsThat, type Kind } from "../../../cluster/faults/kinds.ts";
 
 export const scenarioNames = (): string[] => [...builtIn("scenarios").keys()];
 
-/** Returns the one-line summary of a built-in scenario, and the end of its fault if that comes within `durationMs`. */
-export function scenarioSummary(name: string, durationMs = Infinity): string {
+/**
+ * Returns the one-line summary of a built-in scenario, and the end of its fault if that comes within `durationMs`. `sites` has a
+ * site for each role that its steps name, in their order, and replaces the roles in the summary.
+ */
+export function scenarioSummary(name: string, durationMs = Infinity, sites: readonly string[] = []): string {
   const shape = z.looseObject({ summary: z.string(), steps: z.array(z.looseObject({ at: z.string() })) });
-  const { summary, steps } = readShaped(builtIn("scenarios").get(name)!, shape);
+  const { summary: general, steps } = readShaped(builtIn("scenarios").get(name)!, shape);
+  const role = /leader|follower\d/g;
+  const roles: string[] = JSON.stringify(steps).match(role) ?? [];
+  const summary = general.replaceAll(role, (word) => sites[roles.indexOf(word)] ?? word);
   const end = steps.find((step) => "heal" in step || "restart" in step);
   const at = end && parseDuration(end.at)!;
   if (at === undefined || at >= durationMs * millisecond) return summary;
