@@ -43,9 +43,9 @@ const points = (
 /**
  * In the first cell, all runs are served at once by one leader, except for one slow run and one whose leaders changed.
  */
-const verdict = (servedAfterMs: number, leaderChanges: number): ReproducedPoint =>
+const verdict = (servedAfterMs: number, elected: number[]): ReproducedPoint =>
   points(table, (_, end) => ({
-    result: run(0, { leaderChanges: end === 7 ? leaderChanges : 0 }),
+    result: run(0, { leaders: (end === 7 ? elected : []).map((replica) => ({ atMs: 1000, replica, site: "" })) }),
     servedAfterMs: end === 3 ? servedAfterMs : 0,
   }))[0]!;
 
@@ -109,16 +109,15 @@ describe("a value of ours beside the paper's", () => {
 
   it("stable service: prompt in every run, and the leader changes once at most", () => {
     expect(
-      [verdict(5000, 1), verdict(5001, 1), verdict(5000, 2), verdict(Infinity, 0)].map(({ ours, agrees }) => [
-        ours,
-        agrees,
-      ]),
+      [verdict(5000, [1, 1]), verdict(5001, [1]), verdict(5000, [1, 2]), verdict(Infinity, [])].map(
+        ({ ours, agrees }) => [ours, agrees],
+      ),
     ).toEqual([
       ["progress", true],
       ["unavailable", false],
       ["unavailable", false],
       ["unavailable", false],
     ]);
-    expect(verdict(Infinity, 0).remark).toBe("served after 0.0 T, at worst never; at most 0 changes of leader");
+    expect(verdict(Infinity, []).remark).toBe("served after 0.0 T, at worst never; at most 0 changes of leader");
   });
 });
