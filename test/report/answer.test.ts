@@ -278,7 +278,9 @@ test("a sweep over clients shows throughput beside latency, and names the plan i
   const runs = [1, 2].flatMap((clients) => [0, 1].map((id) => run(id, { varied: { clients } })));
   const { parts, notes } = answerOf(decidedBy("siteMean.p99", runs));
   expect(parts.map(({ table }) => table.cells[1][1])).toEqual(["*12,345", "*179"]);
-  expect(notes).toEqual([{ level: "remark", text: expect.stringContaining("--plan client-saturation") }]);
+  expect(notes).toEqual([
+    expect.objectContaining({ id: "freeWork", remedy: expect.stringContaining("client-saturation") }),
+  ]);
 });
 
 test.each([
@@ -289,7 +291,7 @@ test.each([
   const costs = { name: "x", source: "y", micros: { inputs: 0 }, borrowed };
   const runs = [0, 1].map((id) => run(id, { costs, limit: { by, detail: "" } }));
   const { notes } = answerOf(resultOf(...runs));
-  expect(notes).toEqual(levels.map((level) => ({ level, text: expect.stringContaining("--plan capacity") })));
+  expect(notes).toEqual(levels.map((level) => expect.objectContaining({ id: "borrowedCosts", level })));
 });
 
 test("a sweep prints only the answer, and --verbose all tables before it", () => {

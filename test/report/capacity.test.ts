@@ -48,7 +48,7 @@ test("curves that no replica has limited show no capacity", () => {
   const result = sweepLimited("generator");
   const [{ notes, capacities }] = answersOf(result);
   expect([notes.filter(isDoubt), capacities]).toEqual([
-    [expect.objectContaining({ kind: "warning", text: expect.stringMatching(/generator.*clients=8/) })],
+    [expect.objectContaining({ id: "generator", text: expect.stringContaining("clients=8") })],
     undefined,
   ]);
 });

@@ -6,7 +6,7 @@ import type { RunResult } from "../../src/bench/result/result.ts";
 import { spoken } from "../../src/report/figures/labels.ts";
 import { siteMeanMeasure } from "../../src/report/series/measures.ts";
 import { namedSeries } from "../../src/report/series/named-runs.ts";
-import { mainNotesOn, textOf } from "../../src/report/series/notes.ts";
+import { notesOn as allNotesOn, textOf, withoutNoise } from "../../src/report/series/notes.ts";
 import { doubtsIn } from "../../src/report/series/subtitle.ts";
 import { answerOfRun, answersOf } from "../../src/report/terminal/answer.ts";
 import { briefSummary } from "../../src/report/terminal/brief.ts";
@@ -44,7 +44,7 @@ test(
 );
 
 const notesOn = (runs: readonly RunResult[], measure?: string): string[] =>
-  answerOf(runs, measure).notes.flatMap((note) => (/ cores?\b/.test(note.text) ? textOf(note) : []));
+  answerOf(runs, measure).notes.flatMap((note) => (["sharedCores", "slowCores"].includes(note.id) ? textOf(note) : []));
 
 const withCores = (cores: number) => ({ machine: { cores, usedCores: 1, ownCores: 1 } });
 
@@ -106,7 +106,7 @@ const whereShown = (result): string[] => {
     "verbose sweep": sweepSummary(result, "verbose"),
     "verbose run": summary(point),
     answer: section!.answer!.notes.map(({ text }) => text).join(),
-    figure: doubtsIn(section!.setting, mainNotesOn(namedSeries(section!.setting))).join(),
+    figure: doubtsIn(section!.setting, allNotesOn(withoutNoise(namedSeries(section!.setting)))).join(),
     csv: section!.tables.map(csvOfTable).join(),
   };
   return Object.entries(texts).flatMap(([place, text]) =>

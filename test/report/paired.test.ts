@@ -76,7 +76,7 @@ describe("the terminal", () => {
       linesWith(/^paired|\d repeats|noisy/, text),
       /^paired/,
       /protocol-0.* 6 repeats.*95 %/,
-      /protocol-0 #0: noisy/,
+      /protocol-0, noisy.* 23 other runs/,
     );
     expect(text.split("\n")).toEqual(
       expect.arrayContaining([

@@ -1,6 +1,6 @@
 /** Says how soon each protocol reacts to a failure, because that decides most of what a run with faults measures. */
 import { isFailure } from "../../cluster/faults/scenario.ts";
-import type { NamedRuns } from "./caveats.ts";
+import type { NamedRuns, Said } from "./caveats.ts";
 import { isDegraded } from "./degraded.ts";
 import { hadElection } from "./elections.ts";
 import { hasLeader } from "../result/leaders.ts";
@@ -54,12 +54,15 @@ export function closedConnectionNote(series: readonly NamedRuns[]): string[] {
 }
 
 /** Returns one note if some series wait for a shorter silence than others, which also decides who recovers first. */
-export function unequalDetection(series: readonly NamedRuns[]): string[] {
+export function unequalDetection(series: readonly NamedRuns[]): Said[] {
   const described = detecting(series, neededTimeout);
-  return new Set(described.map(({ all }) => Math.min(...silencesOf(all)))).size < 2
-    ? []
-    : [`the protocols react to a failure at different times: ${reactionsOf(described, false)}`];
+  if (new Set(described.map(({ all }) => Math.min(...silencesOf(all)))).size < 2) return [];
+  const text = `the protocols react to a failure at different times: ${reactionsOf(described, false)}`;
+  return [{ text, more: clientsIn(described) }];
 }
+
+const clientsIn = (described: ReturnType<typeof detectionsOf>): string =>
+  `; clients after ${span(described.flatMap(({ all }) => all.map(({ clientTimeoutMs }) => clientTimeoutMs)))}`;
 
 const detectionsOf = (series: readonly NamedRuns[]) =>
   series.flatMap(({ name, runs }) => {
@@ -76,10 +79,9 @@ const reactionsOf = (described: ReturnType<typeof detectionsOf>, withConnections
 export function reactionNote(series: readonly NamedRuns[]): string[] {
   const described = detectionsOf(series);
   if (described.length === 0) return [];
-  const clients = span(described.flatMap(({ all }) => all.map(({ clientTimeoutMs }) => clientTimeoutMs)));
   const older = series.filter(({ runs }) => runs.every(lacksDetection)).map(({ name }) => name);
   const unknown = older.length === 0 ? "" : `; not recorded for ${older.join(", ")}`;
-  return [`failure detection: ${reactionsOf(described)}; clients after ${clients}${unknown}`];
+  return [`failure detection: ${reactionsOf(described)}${clientsIn(described)}${unknown}`];
 }
 
 /** Results of earlier versions have faults, but no detection times. */

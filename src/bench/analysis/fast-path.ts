@@ -9,10 +9,10 @@ export const isTooSmallForSlowPath = ({ alwaysFast, replicas }: RunResult): bool
   replicas < (alwaysFast?.unless.replicas ?? 0);
 
 /** Returns one note for each reason why series could not leave their fast path. */
-export function fastPathNotes(
+export function alwaysFastNotes(
   series: readonly NamedRuns[],
-  applies: (run: RunResult) => boolean = () => true,
-  advises = true,
+  applies: (run: RunResult) => boolean,
+  advises: boolean,
 ): Said[] {
   const found = series.flatMap(({ name, runs }) => {
     const explained = runs.filter((run) => run.alwaysFast !== undefined && applies(run));
@@ -25,11 +25,12 @@ export function fastPathNotes(
     if (series.some(({ name, runs }) => names.includes(name) && runs.some(usedSlowPath)))
       return { text: `${names.join(", ")}: some runs were always on the fast path, because ${because}` };
     const runs = own.map(({ run }) => run);
-    const long = `${names.join(", ")}: always on the fast path, because ${because}`;
-    const sizes = rangeText(runs.map(({ replicas }) => replicas));
-    const short = `${names.join(", ")}: always on the fast path with ${sizes} replicas`;
+    const fact = `${names.join(", ")}: always on the fast path`;
     const remedy = advises ? `to see the slow path, use ${remedyFor(runs)}` : undefined;
-    return { text: runs.every(isTooSmallForSlowPath) && !runs[0]!.simulated ? short : long, long, remedy };
+    if (runs[0]!.simulated || !runs.every(isTooSmallForSlowPath))
+      return { text: `${fact}, because ${because}`, remedy };
+    const more = `, because ${because.replace(/^with \d+ replicas /, "")}`;
+    return { text: `${fact} with ${rangeText(runs.map(({ replicas }) => replicas))} replicas`, more, remedy };
   });
 }
 

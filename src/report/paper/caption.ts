@@ -4,7 +4,7 @@ import type { RunResult } from "../../bench/result/result.ts";
 import { capitalized, sentenceOf } from "../findings/words.ts";
 import { distinct } from "../../sdk/core/lists.ts";
 import { namedSeries } from "../series/named-runs.ts";
-import { mainNotesOn, notesAt, notesInFile } from "../series/notes.ts";
+import { notesAt, notesInFile, notesOn, withoutNoise } from "../series/notes.ts";
 import { mainPhrases } from "../series/phrases.ts";
 import type { Setting } from "../series/setting.ts";
 import { conditionsOf, doubtsIn } from "../series/subtitle.ts";
@@ -15,7 +15,7 @@ import { inLatex } from "./latex.ts";
 /** Returns the main conditions and the reasons for doubt, in a reader's words. */
 export function inBrief(setting: Setting): string[] {
   const series = namedSeries(setting);
-  const notes = mainNotesOn(series);
+  const notes = notesOn(withoutNoise(series));
   const doubts = doubtsIn(setting, notes);
   return [
     capitalized(mainPhrases(setting.runs).join("; ")),

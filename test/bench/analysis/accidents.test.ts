@@ -10,6 +10,7 @@ import { aboutSetting } from "../../../src/report/paper/caption.ts";
 import { markdownOf } from "../../../src/report/tables/table.ts";
 import {
   accidentKinds,
+  accidentRules,
   accidentName,
   accidentOf,
   accidentWarnings,
@@ -89,7 +90,7 @@ describe.each(accidentKinds)("%s", (kind) => {
     );
     const inPaper = [answer.parts.map(({ table }) => table), textsIn(answer), aboutSetting(setting)];
     for (const text of [inPaper, ...figures, ...tables.map(markdownOf)].map((one) => JSON.stringify(one))) {
-      expect(text).toContain(name);
+      expect(text).toMatch(new RegExp(`${name}|${accidentRules[kind].advice[0]}`));
       expect(text).not.toMatch(/777,?777\b|395,/);
     }
   });

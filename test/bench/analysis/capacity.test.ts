@@ -4,7 +4,7 @@ import { compareResults } from "../../../src/bench/analysis/comparison.ts";
 import { pairingOf } from "../../../src/bench/analysis/paired.ts";
 import { nextLoads } from "../../../src/bench/sweep/search.ts";
 import { answersOf } from "../../../src/report/terminal/answer.ts";
-import { alertsIn, decidedBy, sectionsOf, sourceOf, textsIn } from "../../report/fixture.ts";
+import { decidedBy, notesNamed, sectionsOf, sourceOf, textsIn } from "../../report/fixture.ts";
 import { expectTexts } from "../../support/texts.ts";
 import { localRun } from "../../report/live-runs.ts";
 import { simulation } from "../../support/kinds.ts";
@@ -84,7 +84,7 @@ test("the answer gives ratios and bounds, and the first figure shows the same in
 
 test("a curve that ends below the bound or begins above it says so, and wins nothing", () => {
   const [answer] = answersOf(bounded(swept([10_000, 1000, 90_000].map(serving))));
-  expect(alertsIn(answer).join(" ")).toMatch(
+  expect(notesNamed("capacity", answer).join(" ")).toMatch(
     /Protocol C never reached a mean latency of 50 ms.* Protocol B had no valid run/,
   );
   expect(answer.parts[0].table.notes).toEqual([]);

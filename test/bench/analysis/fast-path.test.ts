@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { planOf } from "../../../src/bench/plan/plan.ts";
-import { fastPathNotes } from "../../../src/bench/analysis/fast-path.ts";
+import { alwaysFastNotes } from "../../../src/bench/analysis/fast-path.ts";
 import type { RunResult } from "../../../src/bench/result/result.ts";
 import { run } from "../../report/fixture.ts";
 import { flagsOf } from "../../support/flags.ts";
@@ -9,11 +9,13 @@ const explain = async (typed: string, replicas: number, set: string[] = [], chan
   const plan = await planOf(flagsOf({ protocol: [typed], replicas: String(replicas), set }), ".");
   const paths = { fast: 9, slow: 0, fastRate: 1 };
   const conflictRate = { nominal: 0.3, measured: 0.3 };
-  return fastPathNotes(
+  return alwaysFastNotes(
     plan.protocols.map(({ name, alwaysFast }) => ({
       name,
       runs: [run(0, { protocol: name, replicas, paths, conflictRate, ...(alwaysFast && { alwaysFast }), ...changes })],
     })),
+    () => true,
+    true,
   ).map(({ text, remedy }) => `${text}; ${remedy}`);
 };
 

@@ -93,8 +93,7 @@ describe("network cards", () => {
     const flags = { ...large, protocol: [name], topology: links, duration: "500ms", warmup: "200ms" };
     const run = await resultOf({ ...flags, set: ["valueBytes=16KiB", ...set] });
     expect(run.limit!.by).toBe("network");
-    const notes = notesOn([{ name, runs: [run] }]).filter(({ level }) => level === "assumption");
-    expect(notes.filter(({ text }) => text.includes("its own link") && text.includes("nicMbps"))).toHaveLength(+relies);
+    expect(notesOn([{ name, runs: [run] }], [], ["separateLinks"])).toHaveLength(+relies);
   });
 });
 

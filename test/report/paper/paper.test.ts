@@ -65,7 +65,7 @@ test("a caption is short and has no names of options, which its comments have", 
   const warnings = [{ rule: "warmup", detail: "" }];
   const [{ setting }] = sectionsOf(sourceOf(resultOf(run(0, { nonDefault: { jitter: 7 }, warnings }), run(1))));
   const caption = inBrief(setting).join(" ");
-  expect(caption).toMatch(/^Simulated .*5 replicas.*Warning: warm-up/);
+  expect(caption).toMatch(/^Simulated .*5 replicas.*Warning: throughput was still rising/);
   expect(caption).not.toContain("jitter");
   expect(caption.split(" ").length).toBeLessThan(35);
   expect(aboutSetting(setting).join(" ")).toContain("jitter=7");

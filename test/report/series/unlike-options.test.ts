@@ -3,7 +3,7 @@ import { answerOfRun, answersOf } from "../../../src/report/terminal/answer.ts";
 import { sweepSummary } from "../../../src/report/terminal/sweep-summary.ts";
 import { summary } from "../../../src/report/terminal/summary.ts";
 import { unlikeOptions } from "../../../src/report/series/unlike-options.ts";
-import { alertsIn, figuresOf, resultOf, run, sectionsOf, sourceOf } from "../fixture.ts";
+import { figuresOf, notesNamed, resultOf, run, sectionsOf, sourceOf } from "../fixture.ts";
 
 const runs = [
   run(0, { options: { asks: true, wait: 100, own: 1 } }),
@@ -48,5 +48,5 @@ test("each figure says so, and the page", () => {
   const source = sourceOf(resultOf(...runs));
   const text = "Protocol A and Protocol C have asks=true; Protocol B has asks=false";
   for (const { spec } of figuresOf(source)) expect(spec.description).toContain(text);
-  expect(alertsIn(sectionsOf(source)[0].answer).join()).toContain(text);
+  expect(notesNamed("unequalOptions", sectionsOf(source)[0].answer).join()).toContain(text);
 });

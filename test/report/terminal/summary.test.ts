@@ -155,8 +155,8 @@ test("a warning that several runs have is told once", () => {
   const noisy = { warnings: [{ rule: "machine", detail: "noisy: other programs" }] } as const;
   expectTexts(
     linesOf(run(0, noisy), run(1), run(2, noisy)).filter((line) => /other programs/i.test(line)),
-    /^! /,
-    /protocol-0: noisy: other programs\D*protocol-2$/,
+    /^! .*protocol-0, protocol-2/,
+    /protocol-0, other programs.* 1 other run/,
   );
 });
 
