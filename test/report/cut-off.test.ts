@@ -61,7 +61,7 @@ test.each([
 test("other measures cover all sites, so they are ranked", () =>
   expect(leadBetween(runsOf(0, 900, 2), runsOf(0, 2000, 0), throughputMeasure).reason).not.toBe("cutOff"));
 
-test("compare does not judge a wait if a healthy site was cut off", () => {
+test("compare gives no verdict on a wait if a healthy site was cut off", () => {
   const [{ metrics }] = compareResults(runsOf(0, 2000, 0), runsOf(0, 900, 2)).points;
   expect(metrics.find(({ metric }) => metric === "longestWait")).toMatchObject({
     verdict: "unclear",

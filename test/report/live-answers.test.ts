@@ -1,12 +1,14 @@
 import { describe, expect, test } from "vitest";
 import { compareResults } from "../../src/bench/analysis/comparison.ts";
-import { sharedCoresNote, slowCoresNote } from "../../src/bench/analysis/cores.ts";
+import { sharedCoresNote, slowCoresNote } from "../../src/report/notes/cpu.ts";
 import { leadOf, sampleOf } from "../../src/bench/analysis/lead.ts";
 import type { RunResult } from "../../src/bench/result/result.ts";
 import { spoken } from "../../src/report/figures/labels.ts";
 import { siteMeanMeasure } from "../../src/report/series/measures.ts";
 import { namedSeries } from "../../src/report/series/named-runs.ts";
-import { notesOn as allNotesOn, textOf, withoutNoise } from "../../src/report/series/notes.ts";
+import { textOf } from "../../src/report/notes/note.ts";
+import { notesOn as allNotesOn } from "../../src/report/notes/table.ts";
+import { withoutNoise } from "../../src/report/notes/warnings.ts";
 import { doubtsIn } from "../../src/report/series/subtitle.ts";
 import { answerOfRun, answersOf } from "../../src/report/terminal/answer.ts";
 import { briefSummary } from "../../src/report/terminal/brief.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { compareResults } from "../../src/bench/analysis/comparison.ts";
-import { textOf } from "../../src/report/series/notes.ts";
+import { textOf } from "../../src/report/notes/note.ts";
 import { answersOf } from "../../src/report/terminal/answer.ts";
 import { comparisonSummary } from "../../src/report/terminal/comparison-summary.ts";
 import { saturationSummary } from "../../src/report/terminal/saturation-summary.ts";

@@ -119,7 +119,7 @@ export default class Serve extends Command {
     if (plan.listening.origins.includes("*") && plan.listening.tokens === null)
       hooks.log("--allow-origin * without --tokens: any web site that you visit can read, write and inject faults");
     if (config.toleratedTraitors !== undefined) {
-      const { traitorsText } = await import("../../bench/analysis/traitors.ts");
+      const { traitorsText } = await import("../../bench/analysis/warnings.ts");
       const tolerated = Math.min(
         config.toleratedTraitors,
         config.manager ? (config.manager.toleratedTraitors ?? 0) : Infinity,

@@ -1,6 +1,6 @@
 /** Selects the runs of a setting that its figures show. */
 import { accidentsText, hadAccident, shownRepeats } from "../../bench/analysis/accidents.ts";
-import { accidentNotes } from "../../bench/analysis/caveats.ts";
+import { accidentNotes } from "../notes/warnings.ts";
 import { withRuns } from "./excerpt.ts";
 import { namedSeries } from "./named-runs.ts";
 import { isUnanswered, type Measure } from "./measures.ts";

@@ -1,6 +1,6 @@
 /** Points out options of the same name that have different values in different protocols. */
 import type { RunResult } from "../../bench/result/result.ts";
-import { detectionTimesOf } from "../../bench/analysis/failure-detection.ts";
+import { detectionTimesOf } from "../../bench/analysis/outage.ts";
 import { harnessName } from "../../bench/plan/state/precedence.ts";
 import { distinct } from "../../sdk/core/lists.ts";
 import { withoutOwner } from "../../sdk/core/setting.ts";

@@ -1,29 +1,9 @@
 /** Names the options that had no effect, and keeps them out of the conditions and sentences of an answer. */
-import { formerNeeds, isUnused, unusedAmong } from "../../bench/plan/migrations/unused-options.ts";
-import { type NamedRuns, noteOn } from "../../bench/analysis/caveats.ts";
+import { isUnused } from "../../bench/plan/migrations/unused-options.ts";
 import type { RunResult } from "../../bench/result/result.ts";
-import { distinct } from "../../sdk/core/lists.ts";
-import { withoutOwner } from "../../sdk/core/setting.ts";
 import { varying } from "./comparable.ts";
 import { without } from "./families.ts";
 import type { Setting } from "./setting.ts";
-
-/** Only runs that 2.0.0 or earlier has planned can have got an option that they did not use. */
-export function unusedNotes(series: readonly NamedRuns[]): string[] {
-  const all = series.flatMap(({ runs }) => runs);
-  const got = all.flatMap((run) => Object.keys(run.nonDefault ?? {}).filter((key) => isUnused(run, key)));
-  return distinct(got.map(withoutOwner)).flatMap((name) => {
-    // The simulation that predicts a cluster's latency gets the same options.
-    const isPredicted = all.some(
-      ({ prediction, environment }) => prediction && unusedAmong([name], true, environment.durability).length === 0,
-    );
-    const text = isPredicted
-      ? `the option ${name} had no effect on the cluster, only on the prediction`
-      : `the option ${name} had no effect, because it needs ${formerNeeds.get(name)?.flags ?? "other flags"}`;
-    const applies = ({ unusedOptions = [] }: RunResult): boolean => unusedOptions.includes(name);
-    return all.every(applies) ? text : noteOn(series, text, applies);
-  });
-}
 
 /** Returns the varied keys that had no effect in any of these runs. */
 export const unusedKeysIn = (runs: readonly RunResult[]): string[] =>

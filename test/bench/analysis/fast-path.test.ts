@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { planOf } from "../../../src/bench/plan/plan.ts";
-import { alwaysFastNotes } from "../../../src/bench/analysis/fast-path.ts";
+import { alwaysFastNotes } from "../../../src/report/notes/protocols.ts";
 import type { RunResult } from "../../../src/bench/result/result.ts";
 import { run } from "../../report/fixture.ts";
 import { flagsOf } from "../../support/flags.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { routingNotes } from "../../../src/bench/analysis/caveats.ts";
+import { routingNotes } from "../../../src/report/notes/faults.ts";
 
 test.each([
   [{ multicast: true, faults: { injected: { isolate: 1 } } }, ["all replicas' votes"]],

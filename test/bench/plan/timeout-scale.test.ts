@@ -4,7 +4,7 @@ import { second } from "../../../src/sdk/core/ids.ts";
 import { runDefaults } from "../../../src/bench/plan/state/flags.ts";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import { listPlugins, loadProtocol } from "../../../src/hosts/plugins/modules.ts";
-import { reactionNote } from "../../../src/bench/analysis/failure-detection.ts";
+import { reactionNote } from "../../../src/report/notes/faults.ts";
 import type { RunResult } from "../../../src/bench/result/result.ts";
 import { simulateProtocol } from "../../../src/extras/testing/simulation.ts";
 import { simulation } from "../../support/kinds.ts";

@@ -81,7 +81,7 @@ test("one slow reply does not tie a site to its replica, whose disk has stalled"
   expect(servedIn(await simulated("epaxos", flags))).toHaveLength(5);
 });
 
-test("faults in turn are each judged alone", async () => {
+test("faults in turn each count alone", async () => {
   const steps = [1, 2, 0].map((replica, at) => `{ at: ${1 + 3 * at}s, pause: { replica: ${replica}, for: 2s } }`);
   const scenario = saved(`name: turns\nsteps: [${steps.join()}]`, "turns.yaml");
   const run = await simulated("epaxos", { replicas: "3", scenario, duration: "10s", set: ["ask=own"] });

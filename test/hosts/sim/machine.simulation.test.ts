@@ -3,7 +3,7 @@
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { planOf } from "../../../src/bench/plan/plan.ts";
-import { notesOn } from "../../../src/report/series/notes.ts";
+import { notesOn } from "../../../src/report/notes/table.ts";
 import { flagsOf } from "../../support/flags.ts";
 import { folderWith, saved } from "../../support/saved.ts";
 import { simulatedResult } from "../../support/simulated-result.ts";

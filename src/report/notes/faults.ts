@@ -1,18 +1,55 @@
-/** Says how soon each protocol reacts to a failure, because that decides most of what a run with faults measures. */
+/** The notes on faults: whom they spared, how soon each protocol reacts to them, and which replicas were Byzantine. */
+import type { NamedRuns } from "../../bench/analysis/caveats.ts";
+import { isDegraded } from "../../bench/analysis/degraded.ts";
+import { hadElection } from "../../bench/analysis/elections.ts";
+import { missedKinds } from "../../bench/analysis/spared.ts";
+import { hasLeader } from "../../bench/result/leaders.ts";
+import type { RunResult } from "../../bench/result/result.ts";
+import { kindsThat } from "../../cluster/faults/kinds.ts";
 import { isFailure } from "../../cluster/faults/scenario.ts";
-import type { NamedRuns, Said } from "./caveats.ts";
-import { isDegraded } from "./degraded.ts";
-import { hadElection } from "./elections.ts";
-import { hasLeader } from "../result/leaders.ts";
-import type { RunResult } from "../result/result.ts";
+import { detailIf, type Found, type Said, type Subject } from "./note.ts";
+import { noteOn } from "./scope.ts";
+
+/** Returns the notes on faults that hit the series unequally, or whose cost depends on options more than on protocols. */
+export function faultNotes(series: readonly NamedRuns[]): string[] {
+  const runs = series.flatMap((one) => one.runs);
+  const spared = missedKinds(runs).flatMap((kind) => {
+    const isSpared = (run: RunResult): boolean => missedKinds([run]).includes(kind);
+    const isExcluded = runs.filter(isSpared).every(({ faults }) => kind in faults!.excluded);
+    const why = isExcluded ? "outside the protocol's model" : "it had nothing to hit";
+    return noteOn(series, `spared the step ${kind} (${why}), so never ahead of runs that had it`, isSpared);
+  });
+  return [...spared, ...noteOn(series, lossNote, ({ faults }) => (faults?.injected.loss ?? 0) > 0)];
+}
+
+const lossNote =
+  "the step loss tests correctness, and its tail latencies show timeouts; --set run.packetLoss models retransmissions instead";
+
+const faultsIn = ({ faults }: RunResult): string[] =>
+  Object.entries(faults?.injected ?? {}).flatMap(([type, count]) => (count > 0 ? [type] : []));
+
+/** These faults affect only the links between replicas. A delay also affects the connections of clients. */
+const sparingClients: readonly string[] = kindsThat(({ family }) => family === "link").filter(
+  (kind) => kind !== "delay",
+);
+
+/** Returns the notes on runs in which the effect of a fault depends on the clients as well as on the protocol. */
+export function routingNotes(series: readonly NamedRuns[]): string[] {
+  return [
+    ...noteOn(
+      series,
+      "clients still get all replicas' votes, because cuts and losses spare their connections",
+      (run) => run.multicast === true && faultsIn(run).some((type) => sparingClients.includes(type)),
+    ),
+    ...noteOn(
+      series,
+      "clients of an external system avoid a silent member for ten timeouts, even if it recovers sooner",
+      (run) => run.external && faultsIn(run).length > 0,
+    ),
+  ];
+}
 
 type Detection = NonNullable<RunResult["failureDetection"]>;
-
-/** Returns the shortest and the longest silence after which the replicas act, in ms, or nothing if that is not known. */
-export function detectionTimesOf({ failureDetection }: RunResult): readonly number[] {
-  const replicas = failureDetection?.replicas ?? "none";
-  return replicas === "none" ? [] : replicas.silenceMs;
-}
 
 /** Detection does not matter once the failover is over. */
 export const degradedNote = (series: readonly NamedRuns[]): string[] =>
@@ -104,3 +141,30 @@ function span(ms: readonly number[]): string {
   const text = (value: number): number => Number((value / per).toPrecision(3));
   return low === high ? `${text(low)} ${unit}` : `${text(low)} to ${text(high)} ${unit}`;
 }
+
+/** The assumptions about failures say most of this. */
+export function reactionNotes({ series, isSweep }: Subject): Found[] {
+  const isDetail = isSweep || closedConnectionNote(series).length > 0;
+  return unequalDetection(series).length > 0 ? [] : detailIf(isDetail, reactionNote(series));
+}
+
+/** Returns one note for each series that tolerates traitors or had some. */
+export const traitorNotes = (series: readonly NamedRuns[]): string[] =>
+  series.flatMap(({ name, runs: all }) => {
+    const runs = all.filter(({ traitors }) => traitors !== undefined);
+    if (runs.length === 0) return [];
+    const tolerances = new Set(runs.toSorted((a, b) => a.replicas - b.replicas).map(toleranceOf));
+    const sets = new Set(
+      runs.map(({ traitors }) => traitors!.replicas.map((id) => `replica ${id}`).join(", ") || "none"),
+    );
+    const dropped = runs.reduce((sum, { traitors }) => sum + traitors!.droppedMessages, 0);
+    const tolerance = `${name} tolerates ${[...tolerances].join(", ")}`;
+    if (dropped === 0 && runs.every(({ traitors }) => traitors!.replicas.length === 0)) return [tolerance];
+    const drops = `${dropped.toLocaleString("en-US")}${runs.length > 1 ? " in all runs" : ""}`;
+    return [
+      `${tolerance}; Byzantine, and so not checked: ${[...sets].join(" or ")}; invalid messages dropped: ${drops}`,
+    ];
+  });
+
+const toleranceOf = ({ traitors, replicas, partitions }: RunResult): string =>
+  `${traitors!.tolerated || "no"} Byzantine replica${traitors!.tolerated > 1 ? "s" : ""} ${partitions === undefined ? `among ${replicas}` : "in each group"}`;

@@ -4,7 +4,8 @@ import type { RunResult } from "../../bench/result/result.ts";
 import { distinct } from "../../sdk/core/lists.ts";
 import { sentenceOf } from "../findings/words.ts";
 import { namedByProtocol } from "../series/named-runs.ts";
-import { type Note, notesAt, textOf, warningsOn, withoutNoise } from "../series/notes.ts";
+import { type Note, notesAt, textOf } from "../notes/note.ts";
+import { warningsOn, withoutNoise } from "../notes/warnings.ts";
 import { type Form, prose, terminalWidth } from "./terminal.ts";
 
 export const linesOf = (notes: readonly Note[], form: Form, width = terminalWidth()): string[] =>
