@@ -1,18 +1,22 @@
 /** The notes on what a protocol does that can decide a comparison, or that looks like a bug. */
 import { hasFreeMessages, loadKeys, type NamedRuns } from "../../bench/analysis/caveats.ts";
 import type { RunResult } from "../../bench/result/result.ts";
-import { distinct, plural, rangeText } from "../../sdk/core/lists.ts";
+import { plural, rangeText } from "../../sdk/core/lists.ts";
 import { quoted } from "../../sdk/text/shell.ts";
+import { isBaseline } from "../verdict.ts";
 import { list } from "../findings/words.ts";
-import { titlesOf } from "./scope.ts";
-import type { Said, Subject } from "./note.ts";
+import { titlesIn, titlesOf } from "./scope.ts";
+import type { Found, Said, Subject } from "./note.ts";
 
 /** The answer of a sweep has no fast path, unless it varies conflicts that cost nothing. A single protocol explains its own figure. */
-export function fastPathNotes({ series, runs, isSweep, isCompared }: Subject, level: "remark" | "detail"): Said[] {
+export function fastPathNotes({ series, runs, isSweep, isCompared }: Subject): Found[] {
   const isFree = (run: RunResult): boolean =>
     isTooSmallForSlowPath(run) && !run.alwaysFast!.unless.options && variesConflicts(run);
-  const applies = (run: RunResult): boolean => (isCompared && (!isSweep || isFree(run))) === (level === "remark");
-  return alwaysFastNotes(series, applies, !isSweep || runs.some(variesConflicts));
+  const levelOf = (run: RunResult) => (isCompared && (!isSweep || isFree(run)) ? "remark" : "detail");
+  const advises = !isSweep || runs.some(variesConflicts);
+  return (["remark", "detail"] as const).flatMap((level) =>
+    alwaysFastNotes(series, (run) => levelOf(run) === level, advises).map((said) => ({ ...said, level })),
+  );
 }
 
 /** Conflicts depend on the workload, on how many requests are under way, and on how long those take between the sites. */
@@ -118,10 +122,9 @@ export function costlyQuorums(series: readonly NamedRuns[]): Said[] {
   const runs = series
     .flatMap((one) => one.runs)
     .filter(({ replicas, varied = {} }) => replicas > 2 && !Object.hasOwn(varied, "thrifty"));
-  const titlesOf = (applies: (run: RunResult) => boolean) => distinct(runs.filter(applies).map(({ title }) => title));
-  const full = titlesOf((run) => asksAll(run) && run.limit?.by === "replica");
+  const full = titlesIn(runs, (run) => asksAll(run) && run.limit?.by === "replica");
   // A plug-in does not declare whom it asks.
-  const thrifty = titlesOf((run) => hasFastQuorum(run) && !run.plugin && !asksAll(run));
+  const thrifty = titlesIn(runs, (run) => hasFastQuorum(run) && !run.plugin && !asksAll(run));
   if (full.length === 0 || thrifty.length === 0) return [];
   return [
     {
@@ -142,3 +145,11 @@ export function execNotes(series: readonly NamedRuns[]): string[] {
     ...(guesses ? [`the leader of ${names} is a guess: the node that sends clearly the most messages`] : []),
   ];
 }
+
+export const externalNotes = ({ runs }: Subject): string[] =>
+  titlesIn(runs, ({ external, exec }) => external && !exec).map(
+    (title) => `${title} is measured and checked only from its clients`,
+  );
+
+export const baselineNotes = ({ runs }: Subject): string[] =>
+  titlesIn(runs, isBaseline).map((title) => `${title} is a baseline that orders no commands, so it is not ranked`);

@@ -51,4 +51,7 @@ export const sweptKeys = (runs: readonly RunResult[]): string[] =>
 const valuesOf = (runs: readonly RunResult[], key: string) =>
   distinct(runs.map(({ varied }) => varied![key]!)).sort((a, b) => Number(a) - Number(b) || 0);
 
-export const titlesOf = (runs: readonly RunResult[]): string => list(distinct(runs.map(({ title }) => title)));
+export const titlesIn = (runs: readonly RunResult[], applies: (run: RunResult) => unknown = () => true): string[] =>
+  distinct(runs.filter(applies).map(({ title }) => title));
+
+export const titlesOf = (runs: readonly RunResult[]): string => list(titlesIn(runs));
