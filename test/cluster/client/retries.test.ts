@@ -82,6 +82,8 @@ describe("the timeout", () => {
       const all = new AdaptiveTimeout(timeout);
       const [silent, served] = [new AdaptiveTimeout(timeout, all, keeps), new AdaptiveTimeout(timeout, all, keeps)];
       silent.replied(3 * second, 3 * second);
+      served.replied(second, 9 * second);
+      expect(silent.remaining(0)).toBe(12 * second);
       served.replied(millisecond, 9 * second);
       expect(silent.remaining(0)).toBe(left);
     },
