@@ -35,7 +35,7 @@ const [leastStep, gap] = [13, 14];
 /** Up to this many rows stand below each other, where each has the whole width. */
 const mostStacked = 20;
 
-const eventMarks = { faults: "Red marks a fault", requests: "Purple marks an operator's request" };
+const eventMarks = { faults: "A bar above a panel marks a fault", requests: "Purple marks an operator's request" };
 
 export function serviceBySite(key: string | null, setting: Setting, medium: Medium): TopLevelSpec | null {
   const points = pointsOf(setting, key);

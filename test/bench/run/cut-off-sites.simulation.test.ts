@@ -133,3 +133,11 @@ test("the loss of a majority in that overload is an outage", async () => {
   const flags = flagsOf({ costs: "chain-osdi04", clients: "60", scenario, duration: "14s" });
   expect(outageIn(await simulatedResult(await planOf(flags, ".")))).toMatchObject({ recovered: false });
 });
+
+test("a site is not stored as served if a short fault left it unserved, although a longer one did not", async () => {
+  const steps = "[{ at: 500ms, pause: { replica: 0, for: 900ms } }, { at: 3s, crash: 2 }]";
+  const scenario = saved(`name: two\nsteps: ${steps}`, "two.yaml");
+  const run = await simulated("epaxos", { topology: "epaxos5-aws-2020", scenario, conflict: "0.25", duration: "8s" });
+  expect(servedIn(run).length).toBeLessThan(5);
+  expect(run.sites.filter(({ served }) => served)).toEqual(servedIn(run));
+});
