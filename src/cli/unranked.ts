@@ -7,6 +7,7 @@ import type { Plan } from "../bench/plan/planned.ts";
 import { harnessOptionsIn } from "../bench/plan/state/precedence.ts";
 import type { SweepJob } from "../bench/sweep/plan.ts";
 import { isFailure } from "../cluster/faults/scenario.ts";
+import { nearestMajority } from "../cluster/network/topology.ts";
 
 type Job = Pick<SweepJob, "plan" | "run"> & Partial<Pick<SweepJob, "varied">>;
 
@@ -28,7 +29,7 @@ export function unrankedNotice(jobs: readonly Job[]): string | null {
 }
 
 /** Between distant sites, the machine's changing speed may not matter. */
-function repeatsToRank({ scenario, topology }: Plan): number {
+function repeatsToRank({ scenario, topology, replicas }: Plan): number {
   if (scenario?.steps.some(({ fault, inWarmup }) => !inWarmup && isFailure(fault))) return enoughFailures;
-  return topology?.rttMs.flat().some((ms) => ms > farMs) ? 1 : 2;
+  return topology?.sites.every((_, site) => nearestMajority(topology, replicas, site) > 1000 * farMs) ? 1 : 2;
 }

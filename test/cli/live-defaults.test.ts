@@ -107,8 +107,8 @@ test.each([
 ])("run %s is a sweep: %s", async (line, expected) => expect(await isSweepWith(line)).toBe(expected));
 
 test.each([
-  ["--rate 2,500", "write 2500"],
-  ["--rate 100,500", "write 100500"],
+  ["--rate 2,500", "omit the commas"],
+  ["--rate 100,500", "omit the commas"],
   ["--clients 1,8 --watch", "without --watch"],
   ["--clients 1,8 --cpu-prof=here", "without --cpu-prof"],
 ])("run %s is refused", (line, remedy) => expect(isSweepWith(line)).rejects.toThrow(remedy));

@@ -40,7 +40,9 @@ function singleRule({ runs }: Setting, all: readonly Contender[]): string {
 
 function repeatedRule({ runs }: Setting): string {
   const unpaired = `a lead must exceed ${percent(notable)} of the larger value, and what chance explains`;
-  if (runs.every(({ pairing }) => !pairing)) return unpaired;
+  // Ratios exist only between the protocols at one point.
+  if (runs.every(({ pairing }) => !pairing) || runs.every(({ protocol }) => protocol === runs[0]!.protocol))
+    return unpaired;
   const paired = `ranks and margins come from the ratios of paired repeats, and two protocols tie if the 95 % interval of their ratio contains 1 or lies within ${percent(negligible)} of it`;
   const isWhole =
     runs.every(({ pairing }) => pairing?.ratios) && new Set(runs.map(({ folder }: PairedRun) => folder)).size === 1;
