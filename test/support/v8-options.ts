@@ -1,10 +1,20 @@
 import { collectorOptions } from "../../src/hosts/runtime/tuning/v8.ts";
 
-/** The workers of simulations get these options. Without them, large buffers make V8 mark the whole heap again and again. */
-export const longRunOptions = collectorOptions().filter((option) => option.startsWith("--external-memory"));
+/** Without these options, large buffers make V8 mark the whole heap again and again. */
+const bufferOptions = collectorOptions().filter((option) => option.startsWith("--external-memory"));
+
+/** The workers of simulations build and drop many small clusters, and have no idle core for V8's own threads. */
+export const longRunOptions = [
+  ...bufferOptions,
+  "--no-allocation-site-pretenuring",
+  "--min-semi-space-size=64",
+  "--max-semi-space-size=64",
+  "--single-threaded-gc",
+  "--invocation-count-for-turbofan=30000",
+];
 
 /**
  * Other workers and shared terminals get these, because most of their tests are over before the last of V8's compilers
  * has paid for itself. A command in a process of its own runs as a user's does.
  */
-export const shortRunOptions = [...longRunOptions, "--max-opt=2"];
+export const shortRunOptions = [...bufferOptions, "--max-opt=2"];
