@@ -49,12 +49,13 @@ test.each([
   expect(leadBetween(runsOf(0, 900, ours), runsOf(1, 2000, theirs))).toMatchObject(lead),
 );
 
+const hitting = (target, runs) =>
+  runs.map((one) => ({ ...one, sites: one.sites.with(target, { ...one.sites[target], healthy: false }) }));
+
 test.each([
   [0, { kind: "ahead" }],
   [1, { kind: "undecided", reason: "targets" }],
 ])("the wait with the target 0, against one with the target %i, is %j", (theirs, lead) => {
-  const hitting = (target, runs) =>
-    runs.map((one) => ({ ...one, sites: one.sites.with(target, { ...one.sites[target], healthy: false }) }));
   expect(leadBetween(hitting(0, runsOf(0, 900, 0)), hitting(theirs, runsOf(1, 2000, 0)))).toMatchObject(lead);
 });
 

@@ -2,19 +2,19 @@
 import type { NamedRuns } from "../../bench/analysis/caveats.ts";
 import { ruleNamed } from "../../bench/analysis/warnings.ts";
 import { distinct } from "../../sdk/core/lists.ts";
-import { factOf, type Note } from "./note.ts";
-import { notesOn } from "./table.ts";
+import { factOf, type Note, notesAt } from "./note.ts";
+import { notesOn, rowsAt } from "./table.ts";
 
 /** A figure or a table needs no warning about the checks or the cleanup. */
 const concernsFigures = ({ id }: Note): boolean => !ruleNamed(id).sparesFigures;
 
 /** Returns the reasons to doubt a figure in a few words each. */
 export const briefDoubtsIn = (notes: readonly Note[]): string[] =>
-  distinct(notes.filter(concernsFigures).flatMap(({ brief }) => brief ?? []));
+  distinct(notesAt(notes.filter(concernsFigures), "doubt", "warning").map(({ text, brief = text }) => brief));
 
 /** Returns those reasons for a row of CSV. */
 export const caveatTextsOf = (series: readonly NamedRuns[]): string[] =>
-  notesOn(series, [], ["faults", "tuning", "clients", "detour", "warnings", "freeWork"])
+  notesOn(series, [], [...rowsAt("doubt"), "warnings", "freeWork"])
     .filter(concernsFigures)
     .map((note) => factOf(note));
 
@@ -22,6 +22,6 @@ export const caveatTextsOf = (series: readonly NamedRuns[]): string[] =>
 export const notesInFile = (series: readonly NamedRuns[], omissions: readonly string[] = []): string[] => [
   ...notesOn(series)
     .filter(concernsFigures)
-    .map((note) => (note.brief ? "Warning: " : "") + factOf(note)),
+    .map((note) => (note.level === "doubt" || note.level === "warning" ? "Warning: " : "") + factOf(note)),
   ...omissions.map((text) => `Warning: ${text}`),
 ];

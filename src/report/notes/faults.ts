@@ -95,11 +95,9 @@ export function unequalDetection(series: readonly NamedRuns[]): Said[] {
   const described = detecting(series, neededTimeout);
   if (new Set(described.map(({ all }) => Math.min(...silencesOf(all)))).size < 2) return [];
   const text = `the protocols react to a failure at different times: ${reactionsOf(described, false)}`;
-  return [{ text, more: clientsIn(described) }];
+  const others = detectionsOf(series).filter(({ name }) => !described.some((one) => one.name === name));
+  return [{ text, more: (others.length > 0 ? `; ${reactionsOf(others)}` : "") + clientsAndOlder(series) }];
 }
-
-const clientsIn = (described: ReturnType<typeof detectionsOf>): string =>
-  `; clients after ${span(described.flatMap(({ all }) => all.map(({ clientTimeoutMs }) => clientTimeoutMs)))}`;
 
 const detectionsOf = (series: readonly NamedRuns[]) =>
   series.flatMap(({ name, runs }) => {
@@ -115,10 +113,13 @@ const reactionsOf = (described: ReturnType<typeof detectionsOf>, withConnections
 /** Returns one note, or none if no run had faults. A sweep over timeouts gets their whole range. */
 export function reactionNote(series: readonly NamedRuns[]): string[] {
   const described = detectionsOf(series);
-  if (described.length === 0) return [];
+  return described.length === 0 ? [] : [`failure detection: ${reactionsOf(described)}${clientsAndOlder(series)}`];
+}
+
+function clientsAndOlder(series: readonly NamedRuns[]): string {
+  const clients = span(detectionsOf(series).flatMap(({ all }) => all.map(({ clientTimeoutMs }) => clientTimeoutMs)));
   const older = series.filter(({ runs }) => runs.every(lacksDetection)).map(({ name }) => name);
-  const unknown = older.length === 0 ? "" : `; not recorded for ${older.join(", ")}`;
-  return [`failure detection: ${reactionsOf(described)}${clientsIn(described)}${unknown}`];
+  return `; clients after ${clients}${older.length === 0 ? "" : `; not recorded for ${older.join(", ")}`}`;
 }
 
 /** Results of earlier versions have faults, but no detection times. */

@@ -23,7 +23,7 @@ export interface Said {
   readonly more?: string;
   /** A doubt or a warning without its runs, for a caption. */
   readonly brief?: string;
-  /** What to do about it. Exported files leave this out. */
+  /** What to do about it. Figures and tables leave this out. */
   readonly remedy?: string | undefined;
   /** What a run has stored about a warning. `--verbose` and the fold of a report have this. */
   readonly evidence?: string | undefined;

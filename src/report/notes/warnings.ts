@@ -1,62 +1,58 @@
 /** Turns the warnings that runs have stored into notes. Their rules and words are in `bench/analysis/warnings.ts`. */
-import { accidentKinds, accidentName, accidentOf, rankable } from "../../bench/analysis/accidents.ts";
+import { accidentKinds, accidentName, accidentOf, isAccident, rankable } from "../../bench/analysis/accidents.ts";
 import { isGeneratorLimited, type NamedRuns } from "../../bench/analysis/caveats.ts";
 import { waitsForDistances } from "../../bench/analysis/lead.ts";
-import { warned, withoutRule } from "../../bench/analysis/warning-rules.ts";
+import { type Advice, warned } from "../../bench/analysis/warning-rules.ts";
 import { adviceFor, ruleNamed } from "../../bench/analysis/warnings.ts";
 import type { RunResult, Warning, WarningRule } from "../../bench/result/result.ts";
 import { distinct, plural } from "../../sdk/core/lists.ts";
 import { phrase } from "../findings/words.ts";
 import { settingsNamed } from "../series/spoken.ts";
-import type { Note } from "./note.ts";
+import type { Note, Said } from "./note.ts";
 import { noteOn, scopeOf } from "./scope.ts";
 
-/** Older results name the generator only as their limit, and record lost replicas without a warning. */
-const rulesIn = (run: RunResult): WarningRule[] =>
-  distinct([
-    ...run.warnings.map(({ rule }) => rule),
-    ...(isGeneratorLimited(run) ? (["generator"] as const) : []),
-    ...[accidentOf(run) ?? []].flat(),
-  ]);
+export const storedRules = ({ warnings }: RunResult): WarningRule[] => warnings.map(({ rule }) => rule);
 
-/** Returns one note for each distinct warning. One without advice is a detail, because the verdict of the checks has it. */
-export function warningsOn(series: readonly NamedRuns[]): Note<WarningRule>[] {
-  const runs = series.flatMap((one) => one.runs);
-  const all = series.flatMap(({ name, runs: own }) =>
-    own.flatMap((run) => rulesIn(run).map((id) => ({ id, name, run }))),
+/** Older results name the generator only as their limit, and record lost replicas without a warning. */
+const allRules = (run: RunResult): WarningRule[] =>
+  distinct(
+    [...(isGeneratorLimited(run) ? (["generator"] as const) : []), ...storedRules(run), accidentOf(run) ?? []].flat(),
   );
+
+/** Returns one note for each distinct warning. */
+export function warningsOn(series: readonly NamedRuns[], rulesOf = allRules): Note<WarningRule>[] {
+  const all = series.flatMap(({ name, runs }) => runs.flatMap((run) => rulesOf(run).map((id) => ({ id, name, run }))));
   return [...Map.groupBy(all, ({ id }) => id)].flatMap(([id, ofRule]) => {
-    const warned = ofRule.map(({ run }) => run);
-    const advised = ofRule.map((one) => ({ ...one, advice: adviceFor(id, one.run, warned) }));
-    return Array.from(Map.groupBy(advised, ({ advice }) => advice?.join()).values(), (own): Note<WarningRule> => {
-      const [{ name, run, advice }, affected] = [own[0]!, new Set(own.map((one) => one.run))];
-      const stored = run.warnings.find(({ rule }) => rule === id);
-      const scope =
-        affected.size === runs.length ? "" : ` (${scopeOf(series, (one) => affected.has(one), "protocols")})`;
-      if (advice === undefined) return { id, level: "detail", text: withoutRule(stored!) + scope };
-      const point = settingsNamed(run.varied ?? {}, runs);
-      const where = runs.length > 1 ? `in a run of ${phrase(name, point && `with ${point}`)}, ` : "";
-      const others = own.length > 1 ? `, and ${plural(own.length - 1, "other run")} had this warning too` : "";
-      const evidence = stored && where + stored.detail.replace(/^noisy: /, "") + others;
-      const more = figuresOf(id, series.length > 1, own);
-      return {
-        id,
-        level: "warning",
-        text: advice[0] + scope,
-        more,
-        brief: advice[0] + more,
-        remedy: advice[1],
-        evidence,
-      };
-    });
+    const runs = ofRule.map(({ run }) => run);
+    const advised = ofRule.map((one) => ({ ...one, advice: adviceFor(id, one.run, runs) }));
+    const alike = Map.groupBy(advised, ({ advice }) => advice?.join()).values();
+    return Array.from(alike, (own) => ({ id, level: "warning", ...wordsOf(id, own, series) }) as const);
   });
 }
 
-function figuresOf(id: WarningRule, areNamed: boolean, all: readonly { name: string; run: RunResult }[]): string {
-  const { figures } = ruleNamed(id);
+type Warned = { readonly name: string; readonly run: RunResult; readonly advice: Advice | undefined };
+
+function wordsOf(id: WarningRule, own: readonly Warned[], series: readonly NamedRuns[]): Said {
+  const [{ name, run, advice }, affected] = [own[0]!, new Set(own.map((one) => one.run))];
+  const runs = series.flatMap((one) => one.runs);
+  const detail = run.warnings.find(({ rule }) => rule === id)?.detail.replace(/^noisy: /, "");
+  const scope = affected.size === runs.length ? "" : ` (${scopeOf(series, (one) => affected.has(one), "protocols")})`;
+  if (advice === undefined) return { text: detail! + scope };
+  const point = settingsNamed(run.varied ?? {}, runs);
+  const where = runs.length > 1 ? `in a run of ${phrase(name, point && `with ${point}`)}, ` : "";
+  const others = own.length > 1 ? `, and ${plural(own.length - 1, "other run")} had this warning too` : "";
+  const evidence = detail === undefined ? undefined : where + detail + others;
+  const more = figuresOf(id, own);
+  // A caption names no runs, and its figure still ranks those without the accident.
+  const brief = isAccident(id) ? "some runs were disturbed" : advice[0] + more;
+  return { text: advice[0] + scope, more, brief, remedy: advice[1], evidence };
+}
+
+function figuresOf(id: WarningRule, all: readonly Warned[]): string {
+  const [{ figures }, byName] = [ruleNamed(id), Map.groupBy(all, ({ name }) => name)];
   if (figures === undefined) return "";
-  const parts = [...Map.groupBy(all, ({ name }) => name)].map(([name, own]) =>
-    phrase(figures(own.map(({ run }) => run)), areNamed ? `in ${name}` : ""),
+  const parts = [...byName].map(([name, own]) =>
+    phrase(figures(own.map(({ run }) => run)), byName.size > 1 ? `in ${name}` : ""),
   );
   return `: ${parts.join(", and ")}`;
 }

@@ -5,7 +5,7 @@ import { distinct } from "../../sdk/core/lists.ts";
 import { sentenceOf } from "../findings/words.ts";
 import { namedByProtocol } from "../series/named-runs.ts";
 import { type Note, notesAt, textOf } from "../notes/note.ts";
-import { warningsOn, withoutNoise } from "../notes/warnings.ts";
+import { storedRules, warningsOn, withoutNoise } from "../notes/warnings.ts";
 import { type Form, prose, terminalWidth } from "./terminal.ts";
 
 export const linesOf = (notes: readonly Note[], form: Form, width = terminalWidth()): string[] =>
@@ -20,8 +20,10 @@ export const linesOf = (notes: readonly Note[], form: Form, width = terminalWidt
 /** A live answer has the other warnings among its own notes, and then needs `onlyAccidents`. */
 export function warningLines(runs: readonly RunResult[], form: Form, width?: number, onlyAccidents = false): string[] {
   const series = namedByProtocol(runs);
-  const all = notesAt(warningsOn(form === "brief" ? withoutNoise(series) : series), "warning");
-  return linesOf(onlyAccidents ? all.filter(({ id }) => isAccident(id)) : all, form, width);
+  const all = warningsOn(form === "brief" ? withoutNoise(series) : series, storedRules);
+  // The brief verdict of the checks says why a history was not decided.
+  const isShown = ({ id }: Note): boolean => (onlyAccidents ? isAccident(id) : form === "verbose" || id !== "history");
+  return linesOf(all.filter(isShown), form, width);
 }
 
 /** Leaves out the warnings, which stand beside the verdict of the checks. */

@@ -171,16 +171,17 @@ test.each([
   expect(reason ?? kind).toBe(verdict);
 });
 
+const repeated = (id, own) =>
+  sampleOf(
+    throughputMeasure,
+    [0, 1, 2].map((seed) => run(id, { seed, ...own })),
+  );
+
 test.each([
   ["few rejections", { rejections: 100 }, "behind"],
   ["many rejections", { rejections: 101 }, "rejections"],
 ])("a slower series with %s", (_, changes, expected) => {
-  const sample = (id, own) =>
-    sampleOf(
-      throughputMeasure,
-      [0, 1, 2].map((seed) => run(id, { seed, ...own })),
-    );
-  const slow = sample(0, { throughputOpsPerSec: 100, completed: 1000, ...changes });
-  const { kind, reason } = leadOf(slow, sample(1, { throughputOpsPerSec: 200 }));
+  const slow = repeated(0, { throughputOpsPerSec: 100, completed: 1000, ...changes });
+  const { kind, reason } = leadOf(slow, repeated(1, { throughputOpsPerSec: 200 }));
   expect(reason ?? kind).toBe(expected);
 });

@@ -152,7 +152,7 @@ describe("seeds", () => {
     [{ protocol: ["raft,epaxos"], transport: undefined, costs: "even" }, 5],
     [{ protocol: ["raft,epaxos"], repeat: "1" }, 1],
     [{ protocol: ["raft"] }, 1],
-    [{ protocol: ["raft,epaxos"], transport: "tcp" }, 1],
+    [{ protocol: ["raft,epaxos"], transport: "tcp" }, 3],
   ])("a run with %j has %d", async (given, seeds) => {
     const typed = new Set(Object.keys(given).filter((key) => given[key] !== undefined));
     expect((await planRun(flagsWith(given), typed)).repeats).toBe(seeds);

@@ -10,7 +10,7 @@ import { planSweep, sweepJobs } from "../../../src/bench/sweep/plan.ts";
 import { folderWith } from "../../support/saved.ts";
 import { simulatedResult } from "../../support/simulated-result.ts";
 
-const ours = (path) => `export { default } from "${new URL(`../../../${path}`, import.meta.url)}";\n`;
+const ours = (path) => `export { default } from "${new URL(`../../../${path}`, import.meta.url).href}";\n`;
 
 const files = {
   "protocol.mjs": `import "./imported.mjs";\n${ours("protocols/raft/index.ts")}`,
