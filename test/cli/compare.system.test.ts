@@ -82,7 +82,7 @@ describe("paxbench compare", () => {
     const { stdout } = await paxbench("compare once tuned");
     expect(stdout).toMatch(/^options differ: think is (0|not set) in A, 200 in B$/m);
     expect(stdout).toMatch(/^simulated: /m);
-    expect(stdout).toMatch(/^! .*not saturated: B\.$/m);
+    expect(stdout).toMatch(/^! .*not saturated \(B\)\. Use /m);
   });
 
   it("compares two protocols of one result, and shows a failed check", async () => {

@@ -22,7 +22,7 @@ test("every output names the missing slow path, moving clients and the site that
     stdout,
     ...["findings.md", "report.html"].map((file) => readFileSync(join(folder, "later", file), "utf8")),
   ].map((whole) => whole.replaceAll(/<\/?span[^>]*>/g, "").replaceAll("\n  ", " "))) {
-    expect(text).toMatch(/with 3 replicas .* sweep --plan conflict-rate/);
+    expect(text).toMatch(/with 3 replicas .* --replicas 5/);
     expect(text).toContain("clients move");
     expect(text).toMatch(/held for all sites pooled, but was missed at JP/);
   }

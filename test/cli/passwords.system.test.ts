@@ -57,7 +57,7 @@ test.each([
   `run -p ./map.js --endpoints ${endpoint},${endpoint}`,
   `run -p raft --endpoints ${endpoint}`,
   `saturate -p etcd --endpoints ${endpoint}`,
-  `run -p ./map.js --endpoints ${endpoint} --clients 1,2`,
+  `run -p ./map.js --endpoints ${endpoint} --clients 1,200`,
   `run -p ./map.js --endpoints map://two ${endpoint}`,
   `run -p ./map.js --endpoint ${endpoint}`,
   `sweep -p ./map.js --vary endpoints=${endpoint}`,

@@ -57,7 +57,7 @@ it.each([
   `${pair} --vary conflict=0,1 --shard 1/2`,
   `${pair} --vary ask=nearest,leader`,
   "-p raft --transport sim --vary conflict=0,1",
-  "-p raft,epaxos --vary conflict=0,1",
+  "-p raft,epaxos --vary conflict=0,1 --no-paired",
 ])("%s is refused before anything is written", async (flags) => {
   expectRefusal(await attempt(`${flags} --refine --out refused`), "--refine");
   expect(existsSync(join(folder, "refused"))).toBe(false);

@@ -34,7 +34,7 @@ describe.skipIf(process.platform !== "linux")("paxbench run --transport tcp", ()
     const words =
       "run -p multipaxos,atlas --transport tcp --workload mixed --duration 300ms --warmup 200ms --clients 2 --set think=10 --history --json --no-report --out clean";
     const { code, stdout, stderr } = await runCommand(words.split(" "), folder, { replies: 300 });
-    expect([code, stderr]).toEqual([0, ""]);
+    expect([code, stderr]).toEqual([0, expect.stringMatching(/^paxbench: .* too few to rank.*\n$/)]);
     const { runs } = JSON.parse(stdout) as ResultFile;
     expect(runs).toHaveLength(2);
     for (const { completed, unknown, simulated, transport, checks, messages, sites } of runs) {

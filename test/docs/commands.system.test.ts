@@ -81,7 +81,7 @@ const problemsOf = async (page: Page): Promise<string[]> => {
   let folder: string | undefined;
   for (const { words, mayBePartial } of found) {
     const given = argumentsOf(words)?.map((word, index, all) => examples[`${all[index - 1]} ${word}`] ?? word);
-    if (given === undefined || /^(?:-|COMMAND$|…$|$)/.test(given[0] ?? "")) continue;
+    if (given === undefined || given[1] === "-h" || /^(?:-|COMMAND$|…$|$)/.test(given[0] ?? "")) continue;
     const line = given.join(" ");
     if (accepted.has(line)) continue;
     folder ??= folderFor(page);

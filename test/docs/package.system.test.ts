@@ -130,7 +130,10 @@ const commands = [
     /^Synod.*^ {2}throughput +\d/ms,
   ],
   ["test -p raft --only codec", /all 2 cases passed/],
-  ["run -p raft,./synod.ts --replicas 1 --duration 100ms --warmup 0s --clients 1 --no-report", /^synod +\d/m],
+  [
+    "run -p raft,./synod.ts --repeat 2 --replicas 1 --duration 100ms --warmup 0s --clients 1 --no-report",
+    /^synod +\d/m,
+  ],
   [
     "run -p ./synod.ts --transport tcp --replicas 1 --duration 100ms --warmup 0s --clients 1 --no-report",
     /^Synod.*^ {2}throughput +\d/ms,

@@ -238,7 +238,7 @@ sampled(test, seedGroups(10, 30))(
         result.runs.some(({ checks }) => !checks.ledger),
       );
       const words = new Set(screen.split(/\s+/));
-      const cells = answerOf(result).parts.flatMap(({ table }) => table.cells.flat());
+      const cells = answerOf(result).parts.flatMap(({ table }) => table?.cells.flat() ?? []);
       expect(
         cells.flatMap((cell) => cell.split(/\s/)).filter((word) => word && !words.has(word)),
         `replay: ${replay}`,

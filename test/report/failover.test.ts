@@ -232,6 +232,6 @@ test("sites that a protocol stopped serving get no second warning", simulation, 
   const cut = { protocol: ["epaxos"], topology: "even-20ms", replicas: "5", scenario: "quorum-loss", duration: "15s" };
   const [run] = await simulated({ ...cut, conflict: "0.3", set: ["ask=own"] });
   expect(starvation(run)).not.toBeNull();
-  expect(reported(run)[0].answer.parts[0].table.cells[0]).toContain("not served");
+  expect(reported(run)[0].answer.parts[0].table.cells[0]).toContain("sites not served");
   expect(run.warnings.map(({ rule }) => rule)).not.toContain("starved");
 });

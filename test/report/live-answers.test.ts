@@ -112,7 +112,7 @@ const whereShown = (result): string[] => {
     csv: section!.tables.map(csvOfTable).join(),
   };
   return Object.entries(texts).flatMap(([place, text]) =>
-    /throughput\s+varied|still\s+rising|batching/i.test(text) ? place : [],
+    /throughput\s+varied|still\s+rising|were\s+batched/i.test(text) ? place : [],
   );
 };
 

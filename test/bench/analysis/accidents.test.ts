@@ -106,7 +106,9 @@ describe.each(accidentKinds)("%s", (kind) => {
     expect(cells.find(([row]) => row === "Protocol B")[2]).toBe("–");
     expect(sweepSummary(result, "brief")).toMatch(/\(protocol-1\s+at\s+clients=2\)/);
     const figure = JSON.stringify(figures.find((one) => one.name === "throughput-by-clients"));
-    expect(figure).toContain(`${name}, so ${hasNumbers ? "not ranked" : "left out"}: Protocol B at clients=2`);
+    expect(figure).toContain(
+      hasNumbers ? "not ranked (Protocol B at clients=2)" : `${name}, so left out: Protocol B at clients=2`,
+    );
     expect([figure.includes(":777777"), figure.includes("datum.accident")]).toEqual([hasNumbers, hasNumbers]);
     expect(sweepSummary(result)).toMatch(new RegExp(`protocol-1 +${name} +${hasNumbers ? "777,777" : "–"}`));
   });

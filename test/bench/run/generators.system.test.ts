@@ -22,7 +22,7 @@ test("a resumed sweep of 0.5.0 keeps its generators, names them, and checks what
   releaseFolders();
 
   const { code, stdout, stderr } = await runCommand(["sweep", "--resume", path, "--no-report"], path, { replies: 100 });
-  expect([code, stderr]).toEqual([0, ""]);
+  expect([code, stderr]).toEqual([0, expect.stringMatching(/^paxbench: .* too few to rank.*\n$/)]);
   expect(stdout).toContain("2 load generators");
   expect(stdout).toContain("its own copy of the workload");
   const expected = {
