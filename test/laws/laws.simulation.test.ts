@@ -12,6 +12,7 @@ import { drawCommand, overloadDuration } from "./draw.ts";
 import { type Execute, executor } from "./execute.ts";
 import { tryLaw, violationsIn } from "./law.ts";
 import { laws } from "./laws.ts";
+import { verdictsOfRun } from "./verdicts.ts";
 
 const execute = executor();
 
@@ -116,9 +117,15 @@ test("Continuity holds for an overload whose replies take longer than requestTim
   expect(await violationsOf("Continuity", command, 1, execute)).toBe("");
 });
 
-test("Patience holds where the old leader is never told that it was replaced", async () => {
+test("no timeout gives a verdict on the wait where the old leader is never told that it was replaced", async () => {
   const command = between("-p omnipaxos,epaxos --scenario ring --conflict 0.3 --duration 8s");
-  expect(await violationsOf("Patience", command, 1, execute)).toBe("");
+  for (const requestTimeout of [1000, 2000, 4000]) {
+    const verdicts = verdictsOfRun(await execute(changed(command, { requestTimeout })));
+    expect(
+      verdicts.filter(({ measure }) => measure === "longestWait"),
+      `with ${requestTimeout} ms`,
+    ).toEqual([]);
+  }
 });
 
 test("Patience notices a timeout that chooses the winner", async () => {

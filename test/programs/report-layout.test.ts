@@ -28,7 +28,7 @@ function layout() {
   return {
     shown,
     command: all("#again pre")[0].textContent,
-    scenarios: all(".scenarios li").length,
+    scenarios: all(".scenarios li, .answer h3").filter(({ textContent }) => /^[\w-]+: /.test(textContent)).length,
     pageWidth: document.documentElement.scrollWidth,
     columns: new Set(all("figure").map((figure) => Math.round(box(figure).left))).size,
     widths: new Set(all("figure").map((figure) => Math.round(box(figure).width))).size,

@@ -20,7 +20,8 @@ export const run = (words: string, command = runCommand) =>
 /** Of a command that must end well. */
 export const runsOf = async (words: string, command = runCommand) => {
   const { code, stdout, stderr } = await run(`${words} --json`, command);
-  expect([code, stderr]).toEqual([0, ""]);
+  // These tests need single runs, and no ranking.
+  expect([code, stderr.replace(/.* too few to rank.*\n/, "")]).toEqual([0, ""]);
   const { runs } = JSON.parse(stdout) as ResultFile;
   for (const { completed } of runs) expect(completed).toBeGreaterThan(0);
   return runs;

@@ -87,7 +87,7 @@ describe("flags that were not given", () => {
   );
 
   test.each<[Given, string, string]>([
-    [{}, "durability=none,fsync", "--transport tcp"],
+    [{}, "durability=none,fsync", "--transport tcp --paired --repeat 3 --duration 1s"],
     [{}, "scenario=leader-crash,leader-busy", "--transport sim"],
     [{}, "scenario=leader-busy,leader-crash", "--transport sim"],
     [{}, "scenario=replace-one,replace-majority", "--replicas 5 --spares 3"],
