@@ -7,7 +7,7 @@ import { plannerIn } from "./planning.ts";
 const commands = [
   "run --scenario leader-busy --durability wal",
   "run --scenario replace-one --costs even",
-  "run --set reads=0.5 --set staleness=10ms",
+  "run --set reads=0.5 --set staleness=10ms --no-paired",
   "run --paired --scenario leader-busy",
   "sweep --set diskSync=1ms,2ms -p raft",
   "sweep --plan commit-wait --scenario ring --transport tcp",
