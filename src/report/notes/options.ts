@@ -17,9 +17,9 @@ export function optionsNote(series: readonly NamedRuns[]): string[] {
   return groups.length === 0 ? [] : [`non-default options: ${groups.join("; ")}`];
 }
 
-/** Returns those options in groups, by the series that have them. The reader already knows the `stated` ones. */
-function optionList(series: readonly NamedRuns[], stated: readonly string[] = []): string[] {
-  const swept = [...sweptKeys(series.flatMap(({ runs }) => runs)), ...stated];
+/** Returns those options in groups, by the series that have them. */
+function optionList(series: readonly NamedRuns[]): string[] {
+  const swept = sweptKeys(series.flatMap(({ runs }) => runs));
   const optionsOf = ({ nonDefault = {}, protocol }: RunResult): Map<string, string | number | boolean> => {
     const bare = (key: string): string => key.replace(`${protocol}.`, "").replace(/^run\./, "");
     return new Map(Object.entries(nonDefault).filter(([key]) => !swept.map(bare).includes(bare(key))));
