@@ -1,4 +1,4 @@
-/** What a note is: something that an output says about results, beside their figures and the verdict. */
+/** Defines a note, which is a warning or an explanation that is printed with the results. */
 import type { NamedRuns } from "../../bench/analysis/caveats.ts";
 import type { RunResult, WarningRule } from "../../bench/result/result.ts";
 import { sentenceOf } from "../findings/words.ts";
@@ -23,9 +23,9 @@ export interface Said {
   readonly more?: string;
   /** A doubt or a warning without its runs, for a caption. */
   readonly brief?: string;
-  /** What to do about it. Figures and tables leave this out. */
+  /** This tells the user how to fix the problem. Plots and tables omit it. */
   readonly remedy?: string | undefined;
-  /** What a run has stored about a warning. `--verbose` and the fold of a report have this. */
+  /** This has the measured values that caused a warning. It appears with `--verbose`, and in a collapsed section of the report. */
   readonly evidence?: string | undefined;
 }
 

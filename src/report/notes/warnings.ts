@@ -68,7 +68,7 @@ export function accidentNotes(
   );
 }
 
-/** Answers, figures and the default output of a command leave out the noise of single repeats. */
+/** Removes the warnings about noise that affected only one repeat. Summaries and plots use the result. */
 export const withoutNoise = (series: readonly NamedRuns[]): NamedRuns[] => {
   const runs = series.flatMap((one) => one.runs);
   const quiet = new Map(withoutLoneNoise(runs).map((run, index) => [runs[index]!, run]));
