@@ -147,8 +147,10 @@ const keyOrder = conditionNames("network", "leader");
 export const commonWarmupMs = ({ warmupMs, extraWarmupMs = 0 }: RunResult): number =>
   Math.max(0, Math.round((warmupMs - extraWarmupMs) * 1000) / 1000);
 
-export const conditions = (run: RunResult): Conditions =>
-  Object.fromEntries(reportOrder.flatMap((name) => given(list[name].values({ ...run, ...run.planned }))));
+export const conditions = (run: RunResult): Conditions => {
+  const planned = { ...run, ...run.planned };
+  return Object.fromEntries(reportOrder.flatMap((name) => given(list[name].values(planned))));
+};
 
 /** Returns the option `ask` if the best leader depends on it, which takes clients at a site without a replica. */
 export const askMovingLeader = (run: RunResult) =>
