@@ -4,6 +4,8 @@ import { sharedCoresNote, slowCoresNote } from "../../src/report/notes/cpu.ts";
 import { leadOf, sampleOf } from "../../src/bench/analysis/lead.ts";
 import type { RunResult } from "../../src/bench/result/result.ts";
 import { spoken } from "../../src/report/figures/labels.ts";
+import { nounOf, pairedMeasures } from "../../src/report/findings/paired.ts";
+import { doubtFor } from "../../src/report/findings/reasons.ts";
 import { siteMeanMeasure } from "../../src/report/series/measures.ts";
 import { namedSeries } from "../../src/report/series/named-runs.ts";
 import { textOf } from "../../src/report/notes/note.ts";
@@ -89,6 +91,11 @@ describe("the cores of the replicas", () => {
       sharedCoresNote(runs.map((one) => ({ ...one, work }))),
       slowCoresNote([localRun(0, 1, { replicaCpu: 0.2 })]),
     ]).toMatchSnapshot();
+  });
+
+  test("are named beside latencies only if the rate varies, which may overload them", () => {
+    const over = (key) => [1, 2].flatMap((x) => [0, 1].map((one) => localRun(one, 1, { varied: { [key]: x } })));
+    expect(["rate", "conflict"].map((key) => notesOn(over(key), "response.p50").length)).toEqual([1, 0]);
   });
 
   test("are not named for a single protocol", () => expect(notesOn([localRun(0, 1)])).toEqual([]));
@@ -200,4 +207,16 @@ test("among paired series that are too close to call, the star is on the best va
 test("a panel's title counts clients per replica in a LAN, also if their number has a comma", () => {
   const series = [{ runs: [{ result: run(0, { topology: null, varied: { clients: 2000 } }) }] }];
   expect(spoken("2,000 clients per site", series)).toMatch(/ clients per replica$/);
+});
+
+test("a paired latency is called pooled if the sites of any run differ", () => {
+  const [near, far] = [localRun(0, 1), run(0)];
+  const nouns = [[near], [near, far]].map((runs) => nounOf(pairedMeasures[1]!, runs));
+  expect(nouns).toEqual(["median latency", "pooled median latency"]);
+});
+
+test("the simulator is advised only if it can take the place of every run", () => {
+  const [near, far] = [localRun(0, 1), localRun(1, 1, { sites: run(0).sites })];
+  const remedies = [[far], [near, far]].map((runs) => doubtFor("singleRun", runs).remedy);
+  expect(remedies).toEqual(["run with --transport sim", "run with --repeat 5"]);
 });

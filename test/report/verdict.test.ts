@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { notices } from "../../src/report/findings/verdict.ts";
 import { withOnly } from "../../src/report/series/selection.ts";
+import { exceptStaleness } from "../../src/report/verdict.ts";
 import { baseline, resultOf, run, silent, sourceOf } from "./fixture.ts";
 
 const checked = (protocol, checks, changes = {}) =>
@@ -74,4 +75,17 @@ test("a selection names what it leaves out, and a failure among those runs", () 
     like(/^minor: .*1 simulated run\b/),
     like(/^bad: .*Protocol B.*Protocol C.*1 of 2 runs.*Protocol C.*ledger/),
   ]);
+});
+
+test.each([
+  ["a live one", { simulated: false }, /Checks passed in 2 runs/],
+  ["one with a traitor", { traitors: { replicas: [1], tolerated: 1 } }, /the correct replicas ended/i],
+])("the verdict on two runs allows for %s", (_, changes, words) =>
+  expect(linesOf(sourceOf(resultOf(run(0), run(1, changes)))).join()).toMatch(words),
+);
+
+test("serializability is qualified if only one of the runs read the past", () => {
+  const past = { readBy: "snapshot", options: { staleness: 100 } };
+  const runs = [{}, past].map((changes, protocol) => checked(protocol, { serializable: true }, changes));
+  expect(linesOf(sourceOf(resultOf(...runs))).join()).toContain(`serializable (${exceptStaleness})`);
 });

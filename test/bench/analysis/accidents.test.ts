@@ -26,7 +26,9 @@ const live = (id, changes = {}) => run(id, { simulated: false, transport: "tcp",
 const had = (rule) => (rule ? { warnings: [{ rule, detail: rule }], throughputOpsPerSec: 777_777 } : {});
 const lost = (reason, ...gone) => ({ gone, lost: gone.map((replica) => ({ replica, reason })) });
 const full = "stopped: cannot write journal: ENOSPC: no space left on device, write";
-const damaged = { faults: { events: [{ fault: { type: "damage" } }] } };
+const after = (...faults) => ({ faults: { events: faults.map((fault) => ({ fault })) } });
+const damaged = after({ type: "damage" });
+const powerCut = { type: "crash", unsynced: "lost" };
 const spread = {
   partitions: [{ nodes: [0, 1, 2] }, { nodes: [3, 4, 5] }],
   partitioning: { managerReplicas: 1, nodes: [] },
@@ -36,6 +38,8 @@ test.each([
   ["crashes of a scenario", { gone: [0, 1] }, null],
   ["a journal that a scenario damaged", { ...damaged, ...lost("does not start: checksum", 1) }, null],
   ["a full disk in that scenario", { ...damaged, ...lost(full, 1) }, "lost"],
+  ["a power cut beside another step", { ...after({ type: "heal" }, powerCut), ...lost("does not start", 1) }, null],
+  ["a failed restart after a plain crash", { ...after({ type: "crash" }), ...lost("does not start", 1) }, "lost"],
   ["a failed restart", lost("does not start: EADDRINUSE", 1), "lost"],
   ["two full disks of three", lost(full, 0, 1), "unwritable"],
   ["two of five", { replicas: 5, ...lost(full, 0, 1) }, "lost"],

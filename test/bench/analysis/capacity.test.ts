@@ -82,6 +82,9 @@ test("the answer gives ratios and bounds, and the first figure shows the same in
   expect(figures[0].spec.vconcat[0].data.values[2]).toMatchObject({ series: "Protocol C", low, high });
 });
 
+test("curves that all enclose the bound need no note", () =>
+  expect(notesNamed("capacity", answersOf(bounded(swept(usual)))[0])).toEqual([]));
+
 test("a curve that ends below the bound or begins above it says so, and wins nothing", () => {
   const [answer] = answersOf(bounded(swept([10_000, 1000, 90_000].map(serving))));
   expect(notesNamed("capacity", answer).join(" ")).toMatch(

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { compareResults, type MetricComparison } from "../../../src/bench/analysis/comparison.ts";
 import type { RunResult } from "../../../src/bench/result/result.ts";
+import { noTransactions } from "../../../src/cluster/measure/transactions.ts";
 import { comparisonSummary } from "../../../src/report/terminal/comparison-summary.ts";
 import { run } from "../../report/fixture.ts";
 
@@ -141,4 +142,10 @@ describe("a side that promises less is named", () => {
     for (const [side, , detail] of expected)
       expect(comparisonSummary(comparison, a, b)).toContain(`! ${side} ${detail}`);
   });
+});
+
+test("commits are compared only if both sides ran transactions", () => {
+  const [plain, committing] = [run(0), run(0, { transactions: { ...noTransactions, commitsPerSec: 10 } })];
+  expect(compared("commitsPerSec", [committing], [committing])).toBeDefined();
+  expect(compareResults([plain], [committing]).points[0]!.missing).toEqual([]);
 });

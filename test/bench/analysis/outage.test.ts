@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { planOf } from "../../../src/bench/plan/plan.ts";
 import { answerFieldsOf } from "../../../src/bench/analysis/answer-fields.ts";
+import { faultDoubtBetween } from "../../../src/bench/analysis/elections.ts";
 import { outageIn, standstillsOf, unservedSites } from "../../../src/bench/analysis/outage.ts";
 import { answersOf } from "../../../src/report/terminal/answer.ts";
 import { resultOf, run } from "../../report/fixture.ts";
@@ -46,6 +47,11 @@ test.each([
   ["of a failover after a crash in the warm-up", [{ ...crash(0), inWarmup: true }, heal], [0, 3000], {}],
   ["after a transfer", [{ atMs: 1000, fault: { type: "transfer", replica: 1 } }], [1000, Infinity], {}],
 ])("a silence %s is no outage", (_, events, silence, changes) => expect(outageOf(events, silence, changes)).toBeNull());
+
+test("without an election, a failure needs repeats only for a stall", () => {
+  const [a, b] = [0, 1].map((protocol) => [run(protocol, { faults: { events: usual } })]);
+  expect([true, false].map((isStall) => faultDoubtBetween(a, b, isStall))).toEqual(["tooFew", null]);
+});
 
 /** These ten seconds have replies until 1.5 s, to retries at 2.9 and 5.4 s, and again from `resumedMs` on. */
 const withRetries = (resumedMs) => {
