@@ -5,6 +5,7 @@ import { formerValuesOf, parseOptions, type Option, type Options, type OptionVal
 import type { AlwaysFast, FailureDetection, Protocol } from "../../../sdk/core/protocol.ts";
 import type { ReadKind } from "../../../sdk/core/read-kind.ts";
 import { onOneLine } from "../../../sdk/core/spelling.ts";
+import { isBuiltIn } from "../../../hosts/plugins/modules.ts";
 import { sourceDigest } from "../../../hosts/plugins/source-digest.ts";
 import type { HarnessOptions } from "../state/harness-options.ts";
 
@@ -81,13 +82,16 @@ interface Plugin {
   readonly options: Options<object>;
 }
 
+/** Hashing the sources for each point would take almost half of the time that planning a sweep needs. */
+const builtInDigests = new Map<string, string>();
+
 /** Parses the plug-in's options from `settings`. May throw a `UsageError`. */
 export const useOf = (spec: string, url: string, module: Plugin, settings: ReadonlyMap<string, string>): PluginUse => ({
   spec,
   name: module.name,
   title: onOneLine(module.title),
   url,
-  source: sourceDigest(url),
+  source: isBuiltIn(url) ? builtInDigests.getOrInsertComputed(url, sourceDigest) : sourceDigest(url),
   options: parseOptions(module.name, module.options as Options<PluginUse["options"]>, settings),
   defaults: defaultsOf(module),
 });
