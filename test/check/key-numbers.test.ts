@@ -5,7 +5,7 @@ import { Reader, Writer } from "../../src/sdk/core/bytes.ts";
 import { writeText } from "../../src/sdk/core/text.ts";
 import { simulation } from "../support/kinds.ts";
 
-test("keys are numbered as a Map would number them", () => {
+test("keys are numbered as a Map would number them", simulation, () => {
   const random = createRandom(1, "keys");
   const keys = new KeyNumbers();
   const model = new Map<string, number>();

@@ -107,7 +107,7 @@ test("the witness shows versions and replies", () => {
   );
 });
 
-test("a long history is decided, also if its last read is stale", () => {
+test("a long history is decided, also if its last read is stale", simulation, () => {
   const history = versionedHistory(createRandom(1, "long"), 1500, 1);
   const last = history.findLastIndex(({ f, returned }) => f === "read" && returned < Infinity);
   const stale: KeyOperation[] = history.with(last, { ...history[last]!, version: 1 });

@@ -3,6 +3,7 @@ import { runDefaults } from "../../src/bench/plan/state/flags.ts";
 import { planSweep, sweepJobs } from "../../src/bench/sweep/plan.ts";
 import { likelyJobs } from "../../src/bench/sweep/search.ts";
 import { isLongWait, lengthText, plannedSeconds } from "../../src/cli/estimate.ts";
+import { simulation } from "../support/kinds.ts";
 
 const jobsOf = async (plan, typed = {}, vary = []) => {
   const flags = { ...runDefaults, protocol: [], set: [], ...typed };
@@ -13,7 +14,7 @@ const jobsOf = async (plan, typed = {}, vary = []) => {
 test.each([
   ["ycsb-mixes", 216],
   ["ycsb-clients", 144],
-])("%s has %i runs, and is planned to take less than half an hour", async (plan, runs) => {
+])("%s has %i runs, and is planned to take less than half an hour", simulation, async (plan, runs) => {
   // An automatic warm-up takes at least this long where the compiler can be watched.
   const jobs = await jobsOf(plan, { warmup: "4s" });
   expect(jobs).toHaveLength(runs);
@@ -30,12 +31,14 @@ test("a simulation's duration is not taken for its time", async () => {
   );
 });
 
-test("a search counts three of its loads", async () => expect(await jobsOf("capacity")).toHaveLength(3 * 2 * 5 * 3));
+test("a search counts three of its loads", simulation, async () =>
+  expect(await jobsOf("capacity")).toHaveLength(3 * 2 * 5 * 3),
+);
 
 test.each([
   ["capacity", 17],
   ["client-scaling-live", 7],
-])("%s is announced within a half of the %i minutes that it took", async (plan, minutes) => {
+])("%s is announced within a half of the %i minutes that it took", simulation, async (plan, minutes) => {
   const ratio = plannedSeconds(await jobsOf(plan)) / (60 * minutes);
   expect(Math.abs(ratio - 1)).toBeLessThan(0.5);
 });

@@ -70,7 +70,7 @@ describe.each([multipaxos, raft, omnipaxos])("$name", (protocol) => {
 const completedReads = (batch: number): number =>
   busy(raft, { batch, readBy: "index", mixed: { reads: "1", scans: "0", txns: "0" } }).completed;
 
-test("one round confirms all reads of a turn, unless batch is 1", () => {
+test("one round confirms all reads of a turn, unless batch is 1", simulation, () => {
   expect(completedReads(1024)).toBeGreaterThan(2 * completedReads(1));
 });
 

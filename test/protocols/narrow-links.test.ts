@@ -92,7 +92,7 @@ test.each([
 test.each([
   ["crash", 3_540_000],
   ["isolate", 3_040_000],
-])("messages in flight at a leader's %s cost Omni-Paxos at most one more round", (type, electedAt) => {
+])("messages in flight at a leader's %s cost Omni-Paxos at most one more round", simulation, (type, electedAt) => {
   const elected: number[] = [];
   simulateProtocol(
     omnipaxos,
@@ -142,7 +142,7 @@ test("copies for ever new leaders of Omni-Paxos leave half of a full link to new
   expect(recorder.counts.completed * value.length).toBeGreaterThan(0.5 * 40 * 250_000);
 });
 
-test("Omni-Paxos keeps serving while a full link of 0.25 Mbit/s deposes its leaders", () => {
+test("Omni-Paxos keeps serving while a full link of 0.25 Mbit/s deposes its leaders", simulation, () => {
   const { recorder, violations } = simulateProtocol(omnipaxos, {
     ...narrow(3, 0.25),
     clientsPerSite: 10,
@@ -153,20 +153,24 @@ test("Omni-Paxos keeps serving while a full link of 0.25 Mbit/s deposes its lead
   expect(recorder.counts.completed * value.length).toBeGreaterThan(0.25 * 40 * 31_250);
 });
 
-test.each([mencius, chain])("a replica of $name that returns at 0.5 Mbit/s gets few commands twice", (protocol) => {
-  const duration = 30 * second;
-  const { catchUps, recorder } = simulateProtocol(protocol, {
-    ...narrow(3, 0.5),
-    clientsPerSite: 1,
-    think: second,
-    duration,
-    scenario: scenario([1, { type: "crash", replica: 2 }], [20, { type: "restart", replica: 2 }]),
-  });
-  expect(catchUps).toMatchObject([{ done: true }]);
-  const [{ to, sent }] = catchUps;
-  const needed = (recorder.counts.completed * value.length * (to - second)) / duration;
-  expect(sent[0] + sent[1]).toBeLessThan(1.3 * needed);
-});
+test.each([mencius, chain])(
+  "a replica of $name that returns at 0.5 Mbit/s gets few commands twice",
+  simulation,
+  (protocol) => {
+    const duration = 30 * second;
+    const { catchUps, recorder } = simulateProtocol(protocol, {
+      ...narrow(3, 0.5),
+      clientsPerSite: 1,
+      think: second,
+      duration,
+      scenario: scenario([1, { type: "crash", replica: 2 }], [20, { type: "restart", replica: 2 }]),
+    });
+    expect(catchUps).toMatchObject([{ done: true }]);
+    const [{ to, sent }] = catchUps;
+    const needed = (recorder.counts.completed * value.length * (to - second)) / duration;
+    expect(sent[0] + sent[1]).toBeLessThan(1.3 * needed);
+  },
+);
 
 test("PBFT's timeout grows until a queue of three seconds causes no further view change", simulation, () => {
   const { elected, recorder } = simulateProtocol(pbft, {

@@ -97,19 +97,19 @@ test.each<[string, AnyProtocol]>([
   }
 });
 
-test("a replica that is late from the start is avoided", () => {
+test("a replica that is late from the start is avoided", simulation, () => {
   const steps = [{ at: 0, fault: { type: "delay", from: 1, to: "all", extra: 15 * millisecond } as const }];
   const { proposals } = run(epaxos, { topology: evenTopology(5, 100), scenario: { name: "late", steps } });
   expect([proposals[0]![0]!.quorum, proposals[0]!.at(-1)!.quorum]).toEqual([0b00111, 0b01101]);
 });
 
-test("without a fault, quorums stay and probes are rare", () => {
+test("without a fault, quorums stay and probes are rare", simulation, () => {
   const { changes, probeShare } = run(epaxos, { duration: 15 * second });
   expect(changes).toEqual([0, 0, 0, 0, 0]);
   expect(probeShare).toBeLessThan(0.01);
 });
 
-test("jitter between equally distant replicas changes no quorum", () => {
+test("jitter between equally distant replicas changes no quorum", simulation, () => {
   const { changes } = run(atlas, { topology: evenTopology(5, 100), jitter: 20 * millisecond, duration: 10 * second });
   expect(changes).toEqual([0, 0, 0, 0, 0]);
 });

@@ -82,7 +82,7 @@ describe.each([multipaxos, raft, omnipaxos])("$name", (protocol) => {
       expect(run(protocol, [], load).latency.mean).toBeLessThan(1.02 * usual.latency.mean);
     });
 
-    test("a passive follower takes over, and chooses its own quorum", () => {
+    test("a passive follower takes over, and chooses its own quorum", simulation, () => {
       const { asked, leaders } = run(protocol, [[100, { type: "transfer", replica: 4 }]], { duration: 2 * second });
       expect([leaders, asked(1000, 2000)]).toEqual([
         [0, 4],
@@ -99,7 +99,7 @@ describe.each([multipaxos, raft, omnipaxos])("$name", (protocol) => {
       expect([asked(1000, 2000), asked(5000, 6000)]).toEqual([[3], [1, 3]]);
     });
 
-    test("a near follower behind a narrow link is not asked, and gets each command once", () => {
+    test("a near follower behind a narrow link is not asked, and gets each command once", simulation, () => {
       const topology = { ...line, mbps: matrix((_, to) => (to === 1 ? 1 : 100)) };
       const workloadOptions = { ...settingsFor(protocol).workloadOptions, valueBytes: 4000 };
       const load = { topology, think: 200 * millisecond, duration: 5 * second, workloadOptions };

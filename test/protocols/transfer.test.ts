@@ -55,7 +55,7 @@ describe.each([multipaxos, raft, omnipaxos])("$name", (protocol) => {
     expect(stallMs).toBeLessThan(150);
   });
 
-  test("a successor that has just restarted catches up first", () => {
+  test("a successor that has just restarted catches up first", simulation, () => {
     const away = [
       [0, { type: "crash", replica: 3 }],
       [1000, { type: "restart", replica: 3 }],

@@ -61,7 +61,7 @@ const openLoop = { rateOpsPerSec: 9, dropped: 0, arrived: 90, lateMs: noLatency,
 const overConflicts = (...runs) => [0, 1].flatMap((conflict) => runs.map((one) => ({ ...one, varied: { conflict } })));
 
 describe("the question", () => {
-  test("of a plan is the title of every output, and its measure decides", () => {
+  test("of a plan is the title of every output, and its measure decides", simulation, () => {
     const result = decidedBy("response.p99", overConflicts(run(0), run(1)));
     result.sweep.question = "Whose tail is the shortest?";
     const [sentence] = said(result);
@@ -147,7 +147,7 @@ describe("what matters most comes first", () => {
     expect(served.cells[1].slice(0, 2)).toEqual(["Protocol A", "stopped"]);
   });
 
-  test("a failed check stands before the answer, and its protocol does not win", () => {
+  test("a failed check stands before the answer, and its protocol does not win", simulation, () => {
     const result = resultOf(run(0, failed), run(1), run(2));
     const brief = briefSummary(result.runs, answerOfRun(answersOf(result)));
     expect(verdicts(result)).toEqual([{ best: "B", flawed: "A (failed a check)", next: "C", ratio: 0.81 }]);
@@ -171,7 +171,7 @@ describe("what matters most comes first", () => {
     );
   });
 
-  test("an incomplete result says so first, and names no winner where a protocol is missing", () => {
+  test("an incomplete result says so first, and names no winner where a protocol is missing", simulation, () => {
     const runs = overConflicts(run(0), run(1), run(2)).filter((_, index) => index !== 3);
     const result = { ...decidedBy(undefined, runs), incomplete: true };
     expect(verdicts(result)).toMatchObject([{ best: "A" }, { doubt: "missing" }]);

@@ -10,7 +10,7 @@ import { simulation } from "../support/kinds.ts";
 
 const sweepOf = (vary, runs) => sourceOf({ ...resultOf(...runs), sweep: { vary } });
 
-it("CSV has the protocol's name beside each label, which depends on the other protocols", () => {
+it("CSV has the protocol's name beside each label, which depends on the other protocols", simulation, () => {
   const runs = [1, 2].flatMap((clients) =>
     [0, 1].map((protocol) =>
       run(protocol, {
@@ -32,7 +32,7 @@ it("CSV has the protocol's name beside each label, which depends on the other pr
   expect(pairs("falls behind")).toEqual(new Set(["Protocol B (f=1),protocol-1"]));
 });
 
-it("each panel of a sweep has findings of its own", () => {
+it("each panel of a sweep has findings of its own", simulation, () => {
   const runs = [3, 5].flatMap((replicas) =>
     [1, 2].flatMap((clients) =>
       [0, 1].map((protocol) =>

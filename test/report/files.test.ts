@@ -126,12 +126,16 @@ it("no line crosses a point whose latency is unknown", simulation, async () => {
   expect([await linesIn("p50"), await linesIn("p99"), await linesIn("latency-over-throughput")]).toEqual([1, 2, 4]);
 });
 
-it("only CSV has empty columns, so that protocols with and without a fast path have the same header", () => {
-  const [fast, plain] = [0, 1].map((id) => headersOf(sourceOf(resultOf(run(id)))).points);
-  expect(plain).toEqual(fast);
-  expect(plain).toContain("fast-path");
-  expect(markdownOf(tablesOf(sourceOf(resultOf(run(1))))[0])).not.toMatch(/fast|accident|write/);
-});
+it(
+  "only CSV has empty columns, so that protocols with and without a fast path have the same header",
+  simulation,
+  () => {
+    const [fast, plain] = [0, 1].map((id) => headersOf(sourceOf(resultOf(run(id)))).points);
+    expect(plain).toEqual(fast);
+    expect(plain).toContain("fast-path");
+    expect(markdownOf(tablesOf(sourceOf(resultOf(run(1))))[0])).not.toMatch(/fast|accident|write/);
+  },
+);
 
 it("runs.csv has empty cells for what was not measured", () => {
   const [none] = rowsOf(csvOf([{ ...silent(0), scenario: "chaos" }], []));
@@ -243,12 +247,12 @@ const swept = (key, values, id) => {
   return sourceOf({ ...resultOf(...runs), sweep: { vary: [{ key, values }] } }, [], `/results/${id}`);
 };
 
-it("a section that varies a setting is not named after one value of it", () => {
+it("a section that varies a setting is not named after one value of it", simulation, () => {
   const sections = sectionsOf(swept("read-by", ["log", "lease"], 0), swept("conflict", [0, 1], 1));
   expect(sections.flatMap((section) => [headingOf(section), section.title]).join()).not.toContain("none");
 });
 
-it("each case of a sweep is named after its values", () => {
+it("each case of a sweep is named after its values", simulation, () => {
   const points = ["ring", "chained"].flatMap((scenario) => ["log", "lease"].map((readBy) => ({ scenario, readBy })));
   const runs = points.map((point) =>
     run(0, { ...point, varied: { scenario: point.scenario, "read-by": point.readBy } }),

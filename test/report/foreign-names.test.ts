@@ -5,6 +5,7 @@ import { expect, test } from "vitest";
 import { renderFigure } from "../../src/report/index.ts";
 import { inMarkdown } from "../../src/report/text.ts";
 import { folderWith } from "../support/saved.ts";
+import { simulation } from "../support/kinds.ts";
 
 const drawn = async (text: string) => {
   const folder = folderWith({ "plots/a.png": "" });
@@ -12,7 +13,7 @@ const drawn = async (text: string) => {
   return ["svg", "png"].map((ending) => readFileSync(join(folder, "plots", `a.${ending}`)));
 };
 
-test("a PNG has code points where the SVG has characters that our font lacks", async () => {
+test("a PNG has code points where the SVG has characters that our font lacks", simulation, async () => {
   const [svg, png] = await drawn("東京");
   expect(String(svg)).toContain("東京");
   expect(png.equals((await drawn("(U+6771)(U+4EAC)"))[1])).toBe(true);

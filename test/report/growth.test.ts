@@ -3,6 +3,7 @@ import { expect, it } from "vitest";
 import { markdownFindings } from "../../src/report/page/findings-markdown.ts";
 import { overallTables } from "../../src/report/page/page.ts";
 import { decidedBy, run, sectionsOf, sourceOf } from "./fixture.ts";
+import { simulation } from "../support/kinds.ts";
 
 const warnings = [{ rule: "dispersion", detail: "throughput varied" }];
 
@@ -10,7 +11,7 @@ it.each([
   ["repeats", (step) => ({ varied: { conflict: step % 2 }, seed: step >> 1, repeat: step >> 1, warnings })],
   ["values", (step) => ({ varied: { conflict: step / 100 } })],
   ["panels", (step) => ({ varied: { conflict: step % 2, clients: 1 + (step >> 1) } })],
-])("more %s cost the same for each run", (_, changesAt) => {
+])("more %s cost the same for each run", simulation, (_, changesAt) => {
   const readsOf = (steps) => {
     let reads = 0;
     const counted = { get: (target, key) => (reads++, target[key]) };

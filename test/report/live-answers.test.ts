@@ -72,13 +72,13 @@ describe("the cores of the replicas", () => {
       { machine: null, external: true, environment: started },
       /share 2 cores[^-]*$/,
     ],
-  ])("in a comparison of throughput with %s", (_, changes, note) => {
+  ])("in a comparison of throughput with %s", simulation, (_, changes, note) => {
     expect(notesOn(scaling(changes), "throughput")).toEqual(
       [note ?? []].flat().map((one) => expect.stringMatching(one)),
     );
   });
 
-  test("are named by run, sweep and compare", () => {
+  test("are named by run, sweep and compare", simulation, () => {
     const runs = pairedRuns([around(0.5)]);
     const [a, b] = [0, 1].map((one) => runs.filter(({ protocol }) => protocol === `protocol-${one}`));
     const outputs = [

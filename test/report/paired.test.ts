@@ -89,7 +89,7 @@ describe("the terminal", () => {
     expect(text).not.toMatch(/relative|.{81}/);
   });
 
-  test("says when a protocol has no ratio, as the findings do", () => {
+  test("says when a protocol has no ratio, as the findings do", simulation, () => {
     const runs = withoutRatios(three, ({ protocol, repeat }) => protocol === "protocol-2" && repeat > 0);
     expect(summary(runs)).toMatch(new RegExp(`protocol-2 +– +no ratio +1 of 6\n${RegExp.escape(whyNoRatio)}`));
     expectTexts(
@@ -98,7 +98,7 @@ describe("the terminal", () => {
     );
   });
 
-  test("says when a repeat had several groups, as a report of some protocols does", () => {
+  test("says when a repeat had several groups, as a report of some protocols does", simulation, () => {
     expect(sweepSummary(pairedSweep())).toMatch(/^0\.4 +protocol-1 +0\.960 .* slower$/m);
     expect(linesWith(/groups/, sweepSummary(pairedSweep()))).toEqual([]);
     expectTexts(linesWith(/groups/, sweepSummary(pairedSweep(6))), /6 clusters/);
@@ -122,7 +122,7 @@ describe("a report of paired runs", () => {
     expect(verdicts(folder(runs))).toEqual(smallLead);
   });
 
-  test("has the intervals of the JSON, also if only a reference ran without an accident", () => {
+  test("has the intervals of the JSON, also if only a reference ran without an accident", simulation, () => {
     const runs = withoutRatios(three, ({ protocol, repeat }) => protocol === "protocol-0" && repeat === 0);
     const expected = pairedOf(runs).map(({ throughput: { ratio, low, high } }) => [ratio, low, high]);
     expect(ratioRows(folder(runs)).map((row) => row[3]!.values)).toEqual(expected);

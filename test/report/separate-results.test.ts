@@ -6,6 +6,7 @@ import { answersOf } from "../../src/report/terminal/answer.ts";
 import { comparisonSummary } from "../../src/report/terminal/comparison-summary.ts";
 import { decidedBy, resultOf, run, sectionsOf, sourceOf, stretchesIn } from "./fixture.ts";
 import { localRun } from "./live-runs.ts";
+import { simulation } from "../support/kinds.ts";
 
 const sectionsFor = (...results) =>
   sectionsOf(...results.map((runs) => sourceOf(runs[0].varied ? decidedBy(undefined, runs) : resultOf(...runs))));
@@ -79,7 +80,7 @@ describe("the kind of read", () => {
         ["lease", "index"].map((readBy) => [run(0, { readBy }), leaderless]),
         ["A,C", "A,C"],
       ],
-    ])("%s", (_name, results, expected) => expect(rankedIn(...results.map(as))).toEqual(expected));
+    ])("%s", simulation, (_name, results, expected) => expect(rankedIn(...results.map(as))).toEqual(expected));
   });
 
   test("makes no repeat of one run", () =>
@@ -150,7 +151,7 @@ const reasonsIn = (...results) => stretchesIn(sectionsFor(...results)[0].answer)
 describe("where a protocol has two versions", () => {
   const [a0, b0, a1, b1] = swept([run(0), run(1)]);
 
-  test("that have divided a sweep, no run is missing", () => {
+  test("that have divided a sweep, no run is missing", simulation, () => {
     expect(reasonsIn([a0, b0, a1, later(b1)]).join()).toMatch(/^A at 0(,A at)? 1$/);
     expect(reasonsIn([a0, later(a1)])).toEqual([]);
   });
@@ -160,7 +161,7 @@ describe("where a protocol has two versions", () => {
     expect(reasonsIn([a0, a1], slower)).toEqual(["A at 0123abc at 0 1"]);
   });
 
-  test("a point may still lack a run", () => {
+  test("a point may still lack a run", simulation, () => {
     expect(reasonsIn([a0, b0, later(b1)])).toContain("missing at 1");
     const partial = { ...decidedBy(undefined, [b0, b1]), runs: [later(b0)] };
     const [{ answer }] = sectionsOf(sourceOf(decidedBy(undefined, [a0, b0, a1, b1])), sourceOf(partial));

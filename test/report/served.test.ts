@@ -15,6 +15,7 @@ import { answerScreen, answersOf, servedOfRun } from "../../src/report/terminal/
 import { briefSummary } from "../../src/report/terminal/brief.ts";
 import { saturationSummary } from "../../src/report/terminal/saturation-summary.ts";
 import { decidedBy, isDoubt, resultOf, run, sectionsOf, sourceOf } from "./fixture.ts";
+import { simulation } from "../support/kinds.ts";
 
 const events = [{ atMs: 2000, fault: { type: "cut", from: 0, to: 1 } }];
 const windows = (before, after) => Array(100).fill(before).fill(after, 20);
@@ -142,7 +143,7 @@ test("the latency after recovery leaves out the replies that end a late outage",
   expect(recoveredLatencyOf({ ...one, sites })).toBe(50);
 });
 
-test("the other tables agree with the answer, and all have rows", () => {
+test("the other tables agree with the answer, and all have rows", simulation, () => {
   const [{ tables, setting }] = sectionsOf(sourceOf(sweep));
   const overall = overallTables([sourceOf(sweep)]);
   const named = (name) => textsOf(overall.find((table) => table.name === name));
@@ -168,18 +169,24 @@ test("the other tables agree with the answer, and all have rows", () => {
   expect(inBrief(setting).join()).toContain("ask=own");
 });
 
-test("a paper names its tables of service, marks no wait as the best, and has the notes in each caption", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "paxbench-paper-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const both = [0, 1].flatMap((conflict) => sweep.runs.map((one) => ({ ...one, varied: { ...one.varied, conflict } })));
-  const source = sourceOf(decidedBy("longestWait", both));
-  const files = await renderPaper([source], [{ ...sectionsOf(source)[0], figures: [] }], folder);
-  const names = files.map((file) => /table-([a-z]+)/.exec(file)?.[1]);
-  expect(names.filter((name) => ["served", "best"].includes(name))).toEqual(["served", "served"]);
-  expect(readFileSync(join(folder, files[0]), "utf8")).toContain("second half of a fault");
-});
+test(
+  "a paper names its tables of service, marks no wait as the best, and has the notes in each caption",
+  simulation,
+  async () => {
+    const folder = mkdtempSync(join(tmpdir(), "paxbench-paper-"));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const both = [0, 1].flatMap((conflict) =>
+      sweep.runs.map((one) => ({ ...one, varied: { ...one.varied, conflict } })),
+    );
+    const source = sourceOf(decidedBy("longestWait", both));
+    const files = await renderPaper([source], [{ ...sectionsOf(source)[0], figures: [] }], folder);
+    const names = files.map((file) => /table-([a-z]+)/.exec(file)?.[1]);
+    expect(names.filter((name) => ["served", "best"].includes(name))).toEqual(["served", "served"]);
+    expect(readFileSync(join(folder, files[0]), "utf8")).toContain("second half of a fault");
+  },
+);
 
-test("a ramp names the sites before it gives the highest rates", () => {
+test("a ramp names the sites before it gives the highest rates", simulation, () => {
   const steps = [10, 20].flatMap((rate) => runs.map((one) => ({ ...one, varied: { rate } })));
   const knees = runs.map(({ protocol }) => ({
     protocol,

@@ -6,6 +6,7 @@ import { createRandom } from "../../src/sdk/core/random.ts";
 import { seedGroups } from "../support/seeds.ts";
 import { sampled } from "../support/wide.ts";
 import { decidedBy, run, textsIn } from "./fixture.ts";
+import { simulation } from "../support/kinds.ts";
 
 const letters = "ABCDEFGHI";
 const lettersIn = (text) => [...text.matchAll(/Protocol (\w)/g)].map(([, letter]) => letter);
@@ -142,6 +143,7 @@ function checkSentence(whole, table, compared, isMore) {
 
 sampled(test, seedGroups(60, 200))(
   "an answer names each change of the winner with true margins, with $name",
+  simulation,
   ({ seeds }) => {
     const kinds = new Set();
     for (const seed of seeds) {

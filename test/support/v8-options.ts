@@ -3,15 +3,18 @@ import { collectorOptions } from "../../src/hosts/runtime/tuning/v8.ts";
 /** Without these options, large buffers make V8 mark the whole heap again and again. */
 const bufferOptions = collectorOptions().filter((option) => option.startsWith("--external-memory"));
 
-/** The workers of simulations build and drop many small clusters, and have no idle core for V8's own threads. */
-export const longRunOptions = [
+/** These workers build and drop many small clusters, and have no idle core for V8's own threads. */
+const workerOptions = [
   ...bufferOptions,
   "--no-allocation-site-pretenuring",
   "--min-semi-space-size=64",
   "--max-semi-space-size=64",
   "--single-threaded-gc",
-  "--invocation-count-for-turbofan=30000",
 ];
+
+export const longRunOptions = [...workerOptions, "--invocation-count-for-turbofan=30000"];
+
+export const quickOptions = [...workerOptions, ...(process.env.X ?? "--max-opt=2").split(" ")];
 
 /**
  * Other workers and shared terminals get these, because most of their tests are over before the last of V8's compilers

@@ -3,6 +3,7 @@ import { streamEvents } from "paxbench";
 import { describe, expect, it, test } from "vitest";
 import { notices, savings } from "../support/saved.ts";
 import { drawnFrom, jsonLines, opened, read, replayed } from "../support/traces.ts";
+import { simulation } from "../support/kinds.ts";
 
 const drawn = (lines: readonly object[], clients: number, count: number): string[][] =>
   drawnFrom(read(jsonLines(lines)), clients, count);
@@ -143,7 +144,7 @@ test("--set fields maps names, and must name fields that exist", () => {
   expect(() => opened(text, { fields: "kee=id" })).toThrow("fields=kee=id: allowed: pairs such as key=id");
 });
 
-test("clients get the shares that the rule of release 0.3.0 gives them", async () => {
+test("clients get the shares that the rule of release 0.3.0 gives them", simulation, async () => {
   const record = fc.record({ process: fc.option(fc.nat(9), { nil: undefined }), key: fc.nat(20) });
   const property = fc.property(
     fc.array(record, { minLength: 1, maxLength: 60, size: "max" }),

@@ -126,7 +126,7 @@ describe("zipf", () => {
 });
 
 describe("conflicts as others define them", () => {
-  it("fantoch: from a pool of hot keys, each as often; two keys of a command are distinct", () => {
+  it("fantoch: from a pool of hot keys, each as often; two keys of a command are distinct", simulation, () => {
     const all = drawsOf(fantoch, 0, 10_000, { conflict: 0.5, pool: 5 });
     const counts = countOf(all.map((draw) => (draw.shared ? keyed(draw)[0]! : "own")));
     expect([...counts.keys()].sort()).toEqual(["hot-0", "hot-1", "hot-2", "hot-3", "hot-4", "own"]);

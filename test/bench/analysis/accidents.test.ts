@@ -78,7 +78,7 @@ describe.each(accidentKinds)("%s", (kind) => {
   const name = accidentName(kind);
   const hasNumbers = !["unwritable", "quorum"].includes(kind);
 
-  test("a repeat counts in no median, figure or comparison", () => {
+  test("a repeat counts in no median, figure or comparison", simulation, () => {
     const [own, others] = [
       [live(0), live(0, { ...had(kind), repeat: 1 })],
       [live(1), live(1, { repeat: 1 })],

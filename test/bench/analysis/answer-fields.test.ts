@@ -9,6 +9,7 @@ import { mean } from "../../../src/sdk/core/lists.ts";
 import { flagsOf } from "../../support/flags.ts";
 import { saved } from "../../support/saved.ts";
 import { simulatedResult } from "../../support/simulated-result.ts";
+import { simulation } from "../../support/kinds.ts";
 
 /** Stores a run that lacks the fields, as one of an earlier release does, and returns it with its row "all" and the cells of its sites. */
 const stored = async (flags: object) => {
@@ -41,7 +42,7 @@ test("siteMean gives each site the same weight, and a run without faults has not
 test.each([
   [[2], false],
   [[1, 2], true],
-])("after the replicas %j of three have paused, stopped is %s", async (replicas, stopped) => {
+])("after the replicas %j of three have paused, stopped is %s", simulation, async (replicas, stopped) => {
   const steps = replicas.map((replica) => ({ at: "500ms", pause: { replica, for: "3s" } }));
   const scenario = saved(JSON.stringify({ name: "pauses", steps }), "pauses.json");
   const { run, row, ofSites } = await stored({ topology: "even-20ms", replicas: "3", duration: "4s", scenario });

@@ -12,6 +12,7 @@ import { planCalibration } from "../../../src/extras/studies/calibrate/calibrati
 import { rank } from "../../../src/extras/studies/rank/rank.ts";
 import { expectUsageError } from "../../support/refusal.ts";
 import { saved } from "../../support/saved.ts";
+import { simulation } from "../../support/kinds.ts";
 
 type Given = Partial<RunFlags>;
 const flagsOf = (given: Given): RunFlags => ({ ...runDefaults, protocol: ["raft"], set: [], repeat: "1", ...given });
@@ -39,7 +40,7 @@ test.each<[Given, string | undefined]>([
   [{ protocol: ["swiftpaxos"], set: ["batch=1"] }, undefined],
   [{ protocol: ["pbft"], set: ["batch=2"] }, undefined],
   [{ protocol: ["swiftpaxos"], set: ["batch=2", "ask=leader"], partitions: "2" }, undefined],
-])("%j implies %s", async (given, chosen) => expect((await planned(given)).typed.chosen).toBe(chosen));
+])("%j implies %s", simulation, async (given, chosen) => expect((await planned(given)).typed.chosen).toBe(chosen));
 
 test.each<[string, Given]>([
   ["diskSync=5ms", { durability: "none" }],
@@ -111,7 +112,7 @@ test("a point that cannot use a varied option keeps its label", async () => {
   expect(points.map(({ varied }) => varied["diskSync"])).toEqual([1000, 5000, 1000, 5000]);
 });
 
-test("an option implies flags for a plan too", async () => {
+test("an option implies flags for a plan too", simulation, async () => {
   const { points } = await swept([], { set: ["diskSync=5ms"] }, "conflict-rate");
   expect(points.every(({ plan }) => plan.durability === "fsync" && plan.harness.diskSync === 5000)).toBe(true);
 });

@@ -65,7 +65,7 @@ describe("timers", () => {
     ["jitter lengthens the round trips", () => ({ topology: "even-480ms", set: ["jitter=30ms"] })],
     ["a follower hears a majority in time, but not the leader", () => ({ topology: farFromLeader(), leader: "A" })],
     ["a failure leaves only a far majority", () => ({ topology: oneFar(), scenario: "leader-crash" })],
-  ])("a run is refused if %s, with a setting that works", async (_, flagsOf) => {
+  ])("a run is refused if %s, with a setting that works", simulation, async (_, flagsOf) => {
     const flags = flagsWith(flagsOf());
     await expectUsageError(planWith(flags), "electionTimeout");
     const [setting] = /(?<=--set )\S+$/.exec(await planWith(flags).catch(({ message }) => message));

@@ -9,6 +9,7 @@ import { listPlugins } from "../../../src/hosts/plugins/modules.ts";
 import { protocolSets } from "../../../src/hosts/plugins/protocol-sets.ts";
 import { UsageError } from "../../../src/sdk/core/errors.ts";
 import { onNotice } from "../../../src/sdk/text/notices.ts";
+import { simulation } from "../../support/kinds.ts";
 
 const flagsOf = (protocol, more) => ({ ...runDefaults, transport: "sim", set: [], protocol: [protocol], ...more });
 const namesIn = ({ protocols }) => protocols.map(({ name }) => name);
@@ -24,7 +25,7 @@ test.each([
   ["leaderless", { replicas: "3", set: ["f=2"] }, ["atlas", "tempo"]],
   ["leaders", { set: ["ask=own"] }, ["curp", "pbft", "swiftpaxos"]],
   ["leaderless", { replicas: "5", partitions: "2", "manager-replicas": "3", set: ["atlas.f=2"] }, ["atlas"]],
-])("the set %s with %j leaves out %j, which are refused if they are named", async (set, flags, absent) => {
+])("the set %s with %j leaves out %j, which are refused if they are named", simulation, async (set, flags, absent) => {
   const notices = [];
   onNotice((text) => notices.push(text));
   const plan = await planOf(flagsOf(set, flags), ".");
@@ -47,15 +48,19 @@ test("a sweep has the same members at all points, and is refused if they lack wh
   await expect(sweepOf("leaderless", "f=1,2", { replicas: "3" })).rejects.toThrow(/f=2 needs 5 replicas/);
 });
 
-test("a plan loses the values at which no member can run, and the set those members that cannot run at the others", async () => {
-  const given = { flags: flagsOf("leaderless", {}), typed: new Set(["protocol"]), vary: [], plan: "read-cost" };
-  const { points } = await planSweep(given, ".");
-  expect(points.map(({ varied, plan }) => `${varied["read-by"]} ${namesIn(plan)}`)).toEqual([
-    "log mencius",
-    "quorum mencius",
-    "local mencius",
-  ]);
-});
+test(
+  "a plan loses the values at which no member can run, and the set those members that cannot run at the others",
+  simulation,
+  async () => {
+    const given = { flags: flagsOf("leaderless", {}), typed: new Set(["protocol"]), vary: [], plan: "read-cost" };
+    const { points } = await planSweep(given, ".");
+    expect(points.map(({ varied, plan }) => `${varied["read-by"]} ${namesIn(plan)}`)).toEqual([
+      "log mencius",
+      "quorum mencius",
+      "local mencius",
+    ]);
+  },
+);
 
 test("a stored plan that names the set every names all", async () => {
   await expect(planOf(flagsOf("every", {}), ".")).rejects.toThrow(UsageError);
@@ -71,7 +76,7 @@ test.each([
     ["multipaxos", "omnipaxos", "epaxos"],
     "raft",
   ],
-])("fuzz with %j takes %j of the set main, and refuses %s by name", async (typed, present, absent) => {
+])("fuzz with %j takes %j of the set main, and refuses %s by name", simulation, async (typed, present, absent) => {
   const flags = { workload: "mixed", seed: "1", seeds: "1", mode: "both", timeout: "60s", set: [], ...typed };
   expect((await campaignsOf({ ...flags, protocol: "main" })).map(({ name }) => name)).toEqual(present);
   for (const protocol of [absent, `main,${absent}`])

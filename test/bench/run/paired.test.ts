@@ -123,6 +123,7 @@ describe("groups", async () => {
 
   it.each([1, 2 ** 31, 2 ** 40])(
     "within %i bytes start processes only for the middle load of a curve, with its largest values",
+    simulation,
     async (limit) => {
       const all = await overTcp({}, "clients=1,9,3", "valueBytes=1,2", "conflict=0,1");
       const groups = pairedGroups(all, limit);

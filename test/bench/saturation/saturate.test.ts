@@ -43,7 +43,7 @@ const ramped = async (resultOf: (protocol: string, rate: number) => RunResult, m
   return { completed, rounds, knees };
 };
 
-test("protocols take their steps in turn, each to its own knee", async () => {
+test("protocols take their steps in turn, each to its own knee", simulation, async () => {
   const capacity: Readonly<Record<string, number>> = { epaxos: 1500, raft: 5000 };
   const { completed, rounds, knees } = await ramped((protocol, rate) => measured(rate, capacity[protocol]!));
   expect(completed).toBe(true);
@@ -72,7 +72,7 @@ test("the protocol that is faster when idle has the same bound on latency", asyn
   expect(knees[0]!.rule).toContain("(50 ms for all, from raft)");
 });
 
-test("a ramp ends where a check fails", async () => {
+test("a ramp ends where a check fails", simulation, async () => {
   const { rounds, knees } = await ramped((protocol, rate) =>
     measured(
       rate,
@@ -107,12 +107,16 @@ const misleadingRamp = async (capacity: number, confirms: boolean, changesAt: (r
   return knees[0];
 };
 
-test.each([false, true])("a failed check leaves no knee unconfirmed, with second tries: %s", async (confirms) => {
-  const violations = [{ check: "ledger", detail: "" }] as const;
-  const knee = await misleadingRamp(1100, confirms, (rate) => (rate < 4000 ? {} : { violations }));
-  expect(knee).toMatchObject({ rateOpsPerSec: 1000, brokeAtOpsPerSec: 2000 });
-  expect(knee.steps.map(({ rateOpsPerSec }) => rateOpsPerSec)).toEqual([1000, 2000, 4000, 2000, 1000]);
-});
+test.each([false, true])(
+  "a failed check leaves no knee unconfirmed, with second tries: %s",
+  simulation,
+  async (confirms) => {
+    const violations = [{ check: "ledger", detail: "" }] as const;
+    const knee = await misleadingRamp(1100, confirms, (rate) => (rate < 4000 ? {} : { violations }));
+    expect(knee).toMatchObject({ rateOpsPerSec: 1000, brokeAtOpsPerSec: 2000 });
+    expect(knee.steps.map(({ rateOpsPerSec }) => rateOpsPerSec)).toEqual([1000, 2000, 4000, 2000, 1000]);
+  },
+);
 
 test("after a refuted knee, the search bisects only above a confirmed rate", simulation, async () => {
   const { rateOpsPerSec, steps } = await misleadingRamp(1100, false, () => ({}));

@@ -4,6 +4,7 @@ import type { SweepFlags } from "../../../src/bench/sweep/overrides.ts";
 import { planSweep } from "../../../src/bench/sweep/plan.ts";
 import { flagsOf } from "../../support/flags.ts";
 import { expectUsageError } from "../../support/refusal.ts";
+import { simulation } from "../../support/kinds.ts";
 
 const planned = (typed: Partial<RunFlags>, more: Partial<SweepFlags> = {}) =>
   planSweep({ flags: flagsOf(typed), typed: new Set(Object.keys(typed)), vary: [], ...more }, ".");
@@ -20,11 +21,11 @@ test.each<[Partial<RunFlags>, string, Partial<RunFlags>?]>([
   [{ clients: "1,2" }, "clients=1,2", { topology, sites: "CA,VA,EU" }],
   [{ clients: "1,2" }, "clients=1,2", { topology: `${topology}@CA,VA` }],
   [{ seed: "2,0,1" }, "seed=2,0,1", { protocol: ["craq"], set: ["order=2,0,1"] }],
-])("%j is the sweep of --vary %s", async (list, vary, others = {}) => {
+])("%j is the sweep of --vary %s", simulation, async (list, vary, others = {}) => {
   expect(await planned({ ...others, ...list })).toEqual(await planned(others, { vary: [vary] }));
 });
 
-test("a list may be longer than the name of a file", async () => {
+test("a list may be longer than the name of a file", simulation, async () => {
   const names = Array.from({ length: 30 }, (_, index) => `even-${index + 1}ms`);
   expect((await planned({ topology: names.join() })).points).toHaveLength(30);
   await expect(planned({ workload: names.join() })).rejects.toThrow("unknown workload");

@@ -198,7 +198,7 @@ describe("flags drop what they make impossible", () => {
     expect(points[0]!.plan.typed).toMatchObject({ leader: "1", set: ["preVote=true"] });
   });
 
-  test("a plan's sites go with the topology that the user replaces", async () => {
+  test("a plan's sites go with the topology that the user replaces", simulation, async () => {
     const plan = saved({ topology: "epaxos5-aws-2020", sites: ["JP", "VA", "EU"] });
     expect((await swept(plan, { topology: "even-20ms" })).points[0]!.plan.topology!.name).toBe("even-20ms");
     await expectUsageError(swept(plan, { topology: "epaxos5-aws-2020", replicas: "5" }), "3 sites");
@@ -212,7 +212,7 @@ describe("flags drop what they make impossible", () => {
     expectUsageError(swept(plan, typed), subject),
   );
 
-  test("a refusal of a typed option does not point into the plan", async () => {
+  test("a refusal of a typed option does not point into the plan", simulation, async () => {
     const refused = swept("capacity", { set: ["packetLoss=0.01"] });
     await expect(refused).rejects.not.toThrow(/:\d+:\d+:/);
     await expectUsageError(refused, "--set packetLoss=0.01");

@@ -208,7 +208,7 @@ describe("a mistake is told in one line, before anything runs", () => {
     [["conflict=10"], {}, "--conflict 10"],
     [[], { sites: "a,b,c" }, "--sites a,b,c"],
     [[], { set: ["batch=many"] }, "batch=many"],
-  ])("on the command line, without blaming the plan: %j %j", async (vary, typed, subject) => {
+  ])("on the command line, without blaming the plan: %j %j", simulation, async (vary, typed, subject) => {
     const refused = planned(vary, typed, "conflict-rate");
     await expect(refused).rejects.not.toThrow(/:\d+:\d+:/);
     await expectUsageError(refused, subject);

@@ -3,6 +3,7 @@ import type { RunFlags } from "../../../src/bench/plan/state/flags.ts";
 import { planSweep, type SweepPlan } from "../../../src/bench/sweep/plan.ts";
 import { campaignOf, refuseOtherOptions } from "../../../src/bench/sweep/same-runs.ts";
 import { flagsOf } from "../../support/flags.ts";
+import { simulation } from "../../support/kinds.ts";
 
 const shardOf = (given: Partial<RunFlags>) =>
   planSweep(
@@ -42,7 +43,7 @@ test.each<[Partial<RunFlags>, Partial<RunFlags>, string]>([
   [{}, { replicas: "5" }, "another campaign"],
   [{}, { topology: "even-20ms", replicas: "3" }, "another campaign"],
   [{}, { duration: "5s" }, "another campaign"],
-])("shards with %j and %j: %s", async (a, b, verdict) => {
+])("shards with %j and %j: %s", simulation, async (a, b, verdict) => {
   expect(verdictOn(await shardOf(a), await shardOf(b))).toBe(verdict);
 });
 

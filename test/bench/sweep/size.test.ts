@@ -11,6 +11,7 @@ import { excessOf, plannedBytes } from "../../../src/bench/sweep/size.ts";
 import { flagsOf } from "../../support/flags.ts";
 import { expectUsageError } from "../../support/refusal.ts";
 import { folderWith } from "../../support/saved.ts";
+import { simulation } from "../../support/kinds.ts";
 
 afterAll(releaseFolders);
 
@@ -29,7 +30,7 @@ it.each([
   [13, thirteen, false],
   [2, { duration: "3600s" }, false],
   [7, { ...thirteen, explain: true }, false],
-])("%i thousand runs with %j fit: %s", async (thousands, flags, fits) => {
+])("%i thousand runs with %j fit: %s", simulation, async (thousands, flags, fits) => {
   expect(excessOf(await planned(thousands, flags), plannedBytes) === null).toBe(fits);
 });
 
@@ -40,14 +41,14 @@ it("points whose plans are larger than their results count with those", async ()
   expect(excessOf({ ...sweep, points }, 500_000)).toContain("20 runs");
 });
 
-it("a larger sweep is refused before it has a folder, even as a shard", async () => {
+it("a larger sweep is refused before it has a folder, even as a shard", simulation, async () => {
   const cwd = folderWith();
   const sweep = { ...(await planned(16, thirteen)), shard: { part: 1, of: 4 } };
   await expectUsageError(SweepFolder.create("out", sweep, [], cwd), "16000 runs");
   expect(existsSync(join(cwd, "out"))).toBe(false);
 });
 
-it("a stored sweep that could never end opens, but is not resumed", async () => {
+it("a stored sweep that could never end opens, but is not resumed", simulation, async () => {
   const folder = folderWith();
   const content = await planned(4, { duration: "3600s" });
   const sha256 = createHash("sha256").update(JSON.stringify(content)).digest("hex");
@@ -56,7 +57,7 @@ it("a stored sweep that could never end opens, but is not resumed", async () => 
   await expectUsageError(SweepFolder.resume(folder), "4000 runs");
 });
 
-it("a large result has a line for each run, and a small one is indented", () => {
+it("a large result has a line for each run, and a small one is indented", simulation, () => {
   const run = { replay: "x".repeat(2 ** 20), sites: [{ site: "A" }] };
   const [small, large] = [1, 33].map((count) => ({
     schema: "paxbench.result/1",

@@ -12,6 +12,7 @@ import { describe, expect, test } from "vitest";
 import type { KeyOperation, Value } from "../../../src/check/history.ts";
 import { linearizableHistory } from "./histories.ts";
 import { from } from "./shapes.ts";
+import { simulation } from "../../support/kinds.ts";
 
 const register = defineModel({
   initial: null as Value,
@@ -22,7 +23,7 @@ const register = defineModel({
 const culprit = (verdict: Verdict<KeyOperation> | Verdict<HistoryOperation>): unknown =>
   verdict.linearizable === false ? verdict.witness.culprit : verdict.linearizable;
 
-test("a register has the verdicts of kv, and finds the same culprits", () => {
+test("a register has the verdicts of kv, and finds the same culprits", simulation, () => {
   const verdicts = { true: 0, false: 0 };
   const values = from([1, 2, 3]);
   const shape = { operations: 16, clients: 4, keys: 1, mix: ["read", "write"], value: values, unknown: 0.2 } as const;

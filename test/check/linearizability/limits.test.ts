@@ -43,7 +43,7 @@ describe("a hard key", () => {
     expect(checkLinearizability(hard, kv, plenty).linearizable).toBe(false);
   });
 
-  test("is unknown when the time is up, and only it", () => {
+  test("is unknown when the time is up, and only it", simulation, () => {
     expect(checkLinearizability([...hard, ...easy], kv, looks(20))).toEqual({
       linearizable: "unknown",
       reason: "time",
@@ -51,7 +51,7 @@ describe("a hard key", () => {
     });
   });
 
-  test("is unknown when the memory is used up, and only it", () => {
+  test("is unknown when the memory is used up, and only it", simulation, () => {
     expect(checkLinearizability([...hard, ...easy], kv, { ...plenty, memory: 3e5 })).toEqual({
       linearizable: "unknown",
       reason: "memory",

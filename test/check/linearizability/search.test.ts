@@ -58,7 +58,7 @@ test("unknown writes, each of them read or not, are taken when they are needed",
   expect(new Search([...unknown, ...reads, read(199, 2000, 2001)], kv).advance(50_000)).toBe("none");
 });
 
-test("unknown outcomes on few values: what makes no difference to its successor is not tried", () => {
+test("unknown outcomes on few values: what makes no difference to its successor is not tried", simulation, () => {
   const shape: Shape = {
     operations: 170,
     clients: 6,

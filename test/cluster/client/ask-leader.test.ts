@@ -8,6 +8,7 @@ import { Reader, Writer } from "../../../src/sdk/core/bytes.ts";
 import { replicaSetOf, second } from "../../../src/sdk/core/ids.ts";
 import { leaderHint, readNotice, writeRoutingHint } from "../../../src/sdk/core/replies.ts";
 import { simulateProtocol } from "../../../src/extras/testing/simulation.ts";
+import { simulation } from "../../support/kinds.ts";
 
 test("the leader of the highest ballot comes first, and the others by their distance", () => {
   const route = new Route([2, 0, 1]);
@@ -31,7 +32,7 @@ test("a leader's hint is told from a protocol's after encoding", () => {
   expect(readNotice(new Reader(writer.copy()))).toEqual(leaderHint(2, 2 ** 40));
 });
 
-test.each([raft, multipaxos, omnipaxos])("$name has its throughput back under a new leader", (protocol) => {
+test.each([raft, multipaxos, omnipaxos])("$name has its throughput back under a new leader", simulation, (protocol) => {
   const steps = [
     { at: second, fault: { type: "isolate", replica: 0 } },
     { at: 5 * second, fault: { type: "heal" } },

@@ -103,7 +103,7 @@ test.each([
     });
 });
 
-test("a load that only reads gets a verdict", async () => {
+test("a load that only reads gets a verdict", simulation, async () => {
   expect((await sampleOf(raft, loadOf(zipf, { reads: "1" }))).examined.linearizable).toBeGreaterThan(0);
 });
 

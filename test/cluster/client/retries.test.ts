@@ -182,7 +182,7 @@ describe("a client", () => {
   });
 });
 
-test("rejections are counted, and are no timeouts", () => {
+test("rejections are counted, and are no timeouts", simulation, () => {
   const sequencer = createSequencer("none");
   const create = (env, effects, options) => {
     const replica = sequencer.create(env, effects, options);
@@ -225,7 +225,7 @@ test("only the site of an isolated leader waits for its timeout, and the result 
   expect(csvOf([run], [])).toMatch(/,timeouts,rejections\b/);
 });
 
-test("all clients have begun when a short warm-up ends", async () => {
+test("all clients have begun when a short warm-up ends", simulation, async () => {
   const short = await resultOf({ clients: "2", warmup: "10ms", duration: "20ms" });
   const long = await resultOf({ clients: "2", warmup: "110ms", duration: "20ms" });
   expect(short.throughputOpsPerSec / long.throughputOpsPerSec).toBeCloseTo(1, 1);

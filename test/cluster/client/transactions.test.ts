@@ -105,17 +105,19 @@ const latencyOf = (options, changes) => {
 };
 
 describe("without conflicts, a client beside the leaders waits for", () => {
-  test("one round of consensus within a range", () => expect(latencyOf({ crossGroup: "0" })).toBeCloseTo(20, 1));
+  test("one round of consensus within a range", simulation, () =>
+    expect(latencyOf({ crossGroup: "0" })).toBeCloseTo(20, 1),
+  );
 
   test("two rounds across ranges", simulation, () =>
     expect(latencyOf({ crossGroup: "1", span: "3" })).toBeCloseTo(40, 1),
   );
 
-  test("twice epsilon, if that is longer", () => {
+  test("twice epsilon, if that is longer", simulation, () => {
     expect(latencyOf({ crossGroup: "1" }, { transactions: { epsilon } })).toBeCloseTo(60, 0);
   });
 
-  test("nothing, if it reads far enough in the past", () => {
+  test("nothing, if it reads far enough in the past", simulation, () => {
     const stale = { readBy: "snapshot", transactions: { staleness: 200 * millisecond }, think: 20 * millisecond };
     expect(latencyOf({ crossGroup: "1", readOnly: "1" }, stale)).toBeLessThan(0.5);
   });
@@ -184,7 +186,7 @@ test("reads are answered although versions are kept for less time than a command
   expect(outcome.audits).toBeGreaterThan(20);
 });
 
-test("reads that expire while they wait still remove the locks of a dead client", () => {
+test("reads that expire while they wait still remove the locks of a dead client", simulation, () => {
   let hasDied = false;
   const death = (calls) => {
     if (hasDied || decodeCall(calls[0].operation)?.call.type !== "decide") return null;

@@ -3,6 +3,7 @@ import { evenTopology, simulateProtocol, type Fault } from "paxbench/testing";
 import { expect, test } from "vitest";
 import raft from "../../../protocols/raft/index.ts";
 import { faultsOf } from "../../../src/bench/result/faults.ts";
+import { simulation } from "../../support/kinds.ts";
 
 /** Replicas 0 to 3 are members and 4 is a spare. Returns the rows of the table as replica, start and verdict. */
 const rowsOf = (...steps: readonly (readonly [atMs: number, fault: Fault])[]) => {
@@ -24,15 +25,15 @@ const away = [
   [2000, { type: "heal" }],
 ] as const;
 
-test("a spare has no row when links are healed", () => {
+test("a spare has no row when links are healed", simulation, () => {
   expect(rowsOf(...away)).toEqual([[2, 2000, true]]);
 });
 
-test("a removed replica has no row", () => {
+test("a removed replica has no row", simulation, () => {
   expect(rowsOf([500, { type: "remove", replica: 3 }], ...away)).toEqual([[2, 2000, true]]);
 });
 
-test("a new member catches up from when it is added, not from an earlier heal", () => {
+test("a new member catches up from when it is added, not from an earlier heal", simulation, () => {
   expect(rowsOf(...away, [2500, { type: "add", replica: 4 }])).toEqual([
     [2, 2000, true],
     [4, 2500, true],

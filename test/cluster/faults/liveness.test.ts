@@ -26,7 +26,7 @@ const plain = raft as unknown as Protocol;
 const add = (replica: number): Fault => ({ type: "add", replica });
 const crash = (replica: number): Fault => ({ type: "crash", replica });
 
-test("a change that never completes is stuck, and so is the one queued behind it", () => {
+test("a change that never completes is stuck, and so is the one queued behind it", simulation, () => {
   expect(run(delayingChanges(Infinity), add(3), add(4))).toMatchObject({
     unknown: 0,
     openChanges: [
@@ -79,20 +79,24 @@ test("a run without changes has no liveness check", () => {
 test.each<[string, Fault[], string]>([
   ["the new member is down", [crash(3), add(3)], "replica 3 is down"],
   ["the old members have no quorum", [crash(1), crash(2), add(3)], "replicas 1, 2 are down"],
-])("a change fails the check, with the reason, if %s", (_, faults, reason) => {
+])("a change fails the check, with the reason, if %s", simulation, (_, faults, reason) => {
   expect(run(plain, ...faults).openChanges).toMatchObject([{ stuck: true, reason }]);
 });
 
-test("a change that the leader rejects for want of a quorum fails the check, while clients are served", () => {
-  const steps = [
-    { at: 0, fault: crash(2) },
-    { at: second, fault: { type: "remove", replica: 1 } },
-  ] as const;
-  expect(simulateProtocol(plain, { clientsPerSite: 1, scenario: { name: "wrong", steps } })).toMatchObject({
-    unknown: 0,
-    openChanges: [{ stuck: true, reason: "replica 2 is down" }],
-  });
-});
+test(
+  "a change that the leader rejects for want of a quorum fails the check, while clients are served",
+  simulation,
+  () => {
+    const steps = [
+      { at: 0, fault: crash(2) },
+      { at: second, fault: { type: "remove", replica: 1 } },
+    ] as const;
+    expect(simulateProtocol(plain, { clientsPerSite: 1, scenario: { name: "wrong", steps } })).toMatchObject({
+      unknown: 0,
+      openChanges: [{ stuck: true, reason: "replica 2 is down" }],
+    });
+  },
+);
 
 const verdict = (quorums: Quorums, interrupted = false) => {
   const liveness = new Liveness(quorums);

@@ -54,7 +54,7 @@ describe("PBFT with f traitors", () => {
 });
 
 describe("the checkers find a violation", () => {
-  test("in PBFT with f+1 twins", () => {
+  test("in PBFT with f+1 twins", simulation, () => {
     expect(checksOf(runWith(pbft, 4, [twin(0, [3]), twin(1, [3])]))).toContain("agreement");
   });
 
@@ -62,7 +62,7 @@ describe("the checkers find a violation", () => {
     expect(checksOf(runWith(pbft, 4, [lie(0), lie(1)]))).toContain("reads");
   });
 
-  test("in Raft with one twin", () => {
+  test("in Raft with one twin", simulation, () => {
     const subject = {
       protocol: raft,
       options: parseOptions("raft", raft.options, new Map()),
@@ -88,7 +88,7 @@ describe("a correct replica's message that is dropped", () => {
     },
   };
 
-  test("is a violation", () => {
+  test("is a violation", simulation, () => {
     expect(runWith(strict, 4, []).violations).toMatchObject([
       { check: "invariants", detail: expect.stringContaining("of replica 3, which is no traitor") },
     ]);

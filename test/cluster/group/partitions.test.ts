@@ -89,7 +89,7 @@ describe("in the simulator", () => {
     },
   );
 
-  test("a scan is one operation of the history for each range that it reads", () => {
+  test("a scan is one operation of the history for each range that it reads", simulation, () => {
     const scans = run([]).history.operations.filter(({ f }) => f === "scan");
     expect(new Set(scans.map(({ end }) => end))).toEqual(new Set(["k2", "k4", undefined]));
     const continued = scans.filter((scan) =>
@@ -109,13 +109,13 @@ describe("in the simulator", () => {
     expect({ violations, unknown }).toEqual({ violations: [], unknown: 0 });
   });
 
-  test("each client asks the manager once if nothing moves", () => {
+  test("each client asks the manager once if nothing moves", simulation, () => {
     const { executedInMoreGroups } = run([], { clientsPerSite: 2 });
     const [clients, registrations] = [6, 6];
     expect(executedInMoreGroups.at(-1)[0]).toBe(clients + registrations);
   });
 
-  test("while a range is copied, its clients ask the manager and spare the source", () => {
+  test("while a range is copied, its clients ask the manager and spare the source", simulation, () => {
     const coverage = new Coverage(firstReplicas(3));
     const scenario = { name: "move", steps: [move(second, 1, 0)] };
     const slowly = { ...base, partitioning: { ...partitioning, minParts: 40 }, scenario };
@@ -125,7 +125,7 @@ describe("in the simulator", () => {
     expect(coverage.counts.get("request for a range that has moved")).toBeLessThanOrEqual(15);
   });
 
-  test("a range that changes on its way is found", () => {
+  test("a range that changes on its way is found", simulation, () => {
     const { violations } = run([move(second, 1, 0)], { stateMachine: corrupting, duration: 2 * second });
     expect(violations[0]).toEqual({
       check: "ledger",

@@ -15,6 +15,7 @@ import * as machineCalls from "../../../src/cluster/machines/user/calls.ts";
 import { replicated } from "../../../src/cluster/machines/user/replicated.ts";
 import { readSnapshotFile } from "../../../src/extras/serve/backup/file.ts";
 import dice from "../../released/0.4.0/stores/machine/dice.mjs";
+import { simulation } from "../../support/kinds.ts";
 
 const { bytesOf, textOf } = machineCalls;
 const time = 1.8e15;
@@ -247,12 +248,17 @@ test.each([
 test.each([
   ["an array", () => new Uint8Array(2 ** 50)],
   ["a Buffer", () => Buffer.allocUnsafe(2 ** 50)],
-])("a replica that cannot allocate %s during a restore stops, also with a Byzantine protocol", (_, allocate) => {
-  const target = new Replica(replicated({ ...dice, restore: (rolls) => (rolls.length > 0 ? allocate() : rolls) }));
-  const replica = { onMessage: () => target.restore(backupOf(replicated(dice))) };
-  const deliver = () => deliverUntrusted({ messages: { read() {} } }, replica, 1, new Reader(bytesOf("")), {}, () => 0);
-  expect(deliver).toThrow(OutOfMemoryError);
-});
+])(
+  "a replica that cannot allocate %s during a restore stops, also with a Byzantine protocol",
+  simulation,
+  (_, allocate) => {
+    const target = new Replica(replicated({ ...dice, restore: (rolls) => (rolls.length > 0 ? allocate() : rolls) }));
+    const replica = { onMessage: () => target.restore(backupOf(replicated(dice))) };
+    const deliver = () =>
+      deliverUntrusted({ messages: { read() {} } }, replica, 1, new Reader(bytesOf("")), {}, () => 0);
+    expect(deliver).toThrow(OutOfMemoryError);
+  },
+);
 
 test.each([
   ["keys of the service", (replica, key, value) => replica.put(key, value)],

@@ -4,6 +4,7 @@ import { Reader, Writer } from "../../../src/sdk/core/bytes.ts";
 import { decodeReply, encodeCall } from "../../../src/sdk/core/transaction-calls.ts";
 import { KvMachine } from "../../../src/cluster/machines/kv/machine.ts";
 import { ServiceMachine } from "../../../src/cluster/machines/service/machine.ts";
+import { simulation } from "../../support/kinds.ts";
 
 const get = (key) => ({ type: "get", key });
 const put = (key, value) => ({ type: "put", key, value: Uint8Array.of(value) });
@@ -109,7 +110,7 @@ test("a scan in the past finds the keys that were deleted since, and not those t
   ]);
 });
 
-test("versions before the horizon take no room, and reads of them are refused", () => {
+test("versions before the horizon take no room, and reads of them are refused", simulation, () => {
   const range = new Range();
   const sizes = [];
   for (let time = 20_000; time < 26_000; time++) {

@@ -6,6 +6,7 @@ import { runCase, type Subject } from "../../../src/extras/fuzz/run-case.ts";
 import { shrink } from "../../../src/extras/fuzz/shrink.ts";
 import { sizesFor } from "../../../src/extras/fuzz/sizes.ts";
 import type { AnyProtocol } from "paxbench/testing";
+import { simulation } from "../../support/kinds.ts";
 
 /** One replica orders for all and none takes over: correct while replica 0 is up, unless told to read `stale`. */
 const sequencer = ({ stale }: { readonly stale: boolean }): AnyProtocol =>
@@ -59,7 +60,7 @@ describe("a case", () => {
     expect(limited).toMatchObject({ ...rest, replicas, duration, faults, clients: 9 });
   });
 
-  it("has few replicas, more or less, and an even number of them not seldom", () => {
+  it("has few replicas, more or less, and an even number of them not seldom", simulation, () => {
     const counts = new Map<number, number>();
     for (const { replicas } of range(1, 900).map((seed) => caseOf(seed)))
       counts.set(replicas, (counts.get(replicas) ?? 0) + 1);
@@ -83,7 +84,7 @@ describe("a case", () => {
     ]);
   });
 
-  it("has never more than a minority down, power cuts aside, and at most one replica in the end", () => {
+  it("has never more than a minority down, power cuts aside, and at most one replica in the end", simulation, () => {
     for (let seed = 1; seed <= 500; seed++) {
       const { replicas, steps, duration } = caseOf(seed);
       const down = new Set<unknown>();
@@ -177,7 +178,7 @@ describe("a case", () => {
 });
 
 describe("checkers", () => {
-  it("find nothing where nothing is wrong", () => {
+  it("find nothing where nothing is wrong", simulation, () => {
     const { findings, commands, undecided } = runCase(
       subjectOf(sequencer({ stale: false })),
       caseOf(3, { faults: [], replicas: 3 }),
@@ -186,12 +187,12 @@ describe("checkers", () => {
     expect(commands).toBeGreaterThan(20);
   });
 
-  it("find reads of the past", () => {
+  it("find reads of the past", simulation, () => {
     const { findings } = runCase(subjectOf(sequencer({ stale: true })), caseOf(3, { faults: [], replicas: 3 }));
     expect(findings.map(({ kind }) => kind)).toContain("linearizable");
   });
 
-  it("find requests that stay open though all is healed", () => {
+  it("find requests that stay open though all is healed", simulation, () => {
     const cases = range(1, 50)
       .map((seed) => caseOf(seed))
       .filter(({ faults }) => faults.some(({ fault }) => fault.type === "crash" && fault.replica === 0));
@@ -201,7 +202,7 @@ describe("checkers", () => {
     expect(kinds).toContain("liveness");
   });
 
-  it("say the same of the same case", () => {
+  it("say the same of the same case", simulation, () => {
     const subject = subjectOf(sequencer({ stale: true }));
     expect(runCase(subject, caseOf(5))).toEqual(runCase(subject, caseOf(5)));
   });

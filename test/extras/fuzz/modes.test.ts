@@ -118,7 +118,7 @@ test("some seeds of the mode narrow have network cards, and some have syncs that
   }
 });
 
-test("a run in time is kept in a file with all that was drawn for it", async () => {
+test("a run in time is kept in a file with all that was drawn for it", simulation, async () => {
   const subject = await subjectOf("raft");
   const folder = mkdtempSync(join(tmpdir(), "paxbench-"));
   try {
@@ -291,7 +291,7 @@ describe("transfers, snapshots and partitions", () => {
     expect(stored({ run: { ...run, course: {} } }).run.steps).toEqual(run.steps);
   });
 
-  test("are drawn in walks, and a stored walk takes the same course", async () => {
+  test("are drawn in walks, and a stored walk takes the same course", simulation, async () => {
     const subject = await subjectOf("raft");
     let outcome;
     for (let seed = 1; seed < 50 && !kinds.every((kind) => outcome?.faults[kind] > 0); seed++)

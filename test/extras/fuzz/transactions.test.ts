@@ -43,7 +43,7 @@ test("some seeds run again with transactions, unless the limits decide", () => {
 const drawn = (subject, limits) =>
   firstSeeds(30).map((seed) => timedCaseOf(subject, seed, { ...always, readBy: "snapshot", ...limits }).transactions);
 
-test("times and the workload's options are drawn unless they are given", async () => {
+test("times and the workload's options are drawn unless they are given", simulation, async () => {
   const bank = await subjectOf("raft", "bank");
   for (const name of ["epsilon", "staleness", "versions", "clockSync", "deaths"])
     expect(new Set(drawn(bank, {}).map((each) => each[name])).size, `values of ${name}`).toBeGreaterThan(2);
@@ -55,7 +55,7 @@ test("times and the workload's options are drawn unless they are given", async (
   }
 });
 
-test("shrinking keeps the deaths of clients only if the failure needs them", async () => {
+test("shrinking keeps the deaths of clients only if the failure needs them", simulation, async () => {
   const finding = { kind: "liveness", detail: "" } as const;
   const seed = firstSeeds(20).find((each) => timedCaseOf(raft, each, always).transactions.deaths > 0);
   const shrunk = (fails) =>

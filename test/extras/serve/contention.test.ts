@@ -35,7 +35,7 @@ test("a transaction that waits in one range is not taken for dead in another", s
   expect(last.at).toBeGreaterThan(123 + 1000 / 4);
 });
 
-test("the attempts of many dead gateways are removed after one timeout, by the first in line", async () => {
+test("the attempts of many dead gateways are removed after one timeout, by the first in line", simulation, async () => {
   const burst = new Burst(2000);
   burst.isLost = (gateway) => gateway < 10 && burst.now > 0;
   for (let index = 0; index < 30; index++) burst.request(index < 10 ? 0 : 3 * index, index, ["a", "b"]);

@@ -75,7 +75,7 @@ test.each([
   expect(refusals).toEqual(Array(reads - answers.length).fill(tooMany));
 });
 
-test("a replica answers only some long scans in one turn, but all short reads", () => {
+test("a replica answers only some long scans in one turn, but all short reads", simulation, () => {
   const machine = new ServiceMachine();
   const put = {
     type: "put",

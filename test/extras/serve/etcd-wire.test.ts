@@ -183,7 +183,7 @@ test(
   },
 );
 
-test("a transaction of too many scans is refused before the first", async () => {
+test("a transaction of too many scans is refused before the first", simulation, async () => {
   const { send } = newGateway();
   for (const group of "abcde") {
     const success = Array.from({ length: 120 }, (_, index) => ({ put: { key: Buffer.from(`k${group}${index}`) } }));
@@ -196,7 +196,7 @@ test("a transaction of too many scans is refused before the first", async () => 
   expect(scans).not.toHaveBeenCalled();
 });
 
-test("a response cannot repeat a few keys without end", async () => {
+test("a response cannot repeat a few keys without end", simulation, async () => {
   const { send } = newGateway();
   const success = Array.from({ length: 100 }, (_, index) => ({ put: { key: Buffer.from(`k${index}`) } }));
   await send(txn, root.lookupType("TxnRequest").encode({ success }).finish());

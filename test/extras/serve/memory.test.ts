@@ -102,20 +102,24 @@ beforeEach(() => {
 });
 afterEach(() => void vi.useRealTimers());
 
-test("gateways that come and go leave a bounded state, and late copies of their requests have no effect", async () => {
-  const sizes = [];
-  for (let start = 0; start < 2 * keptGenerations; start++) {
-    const gateway = new Gateway();
-    expect(await gateway.run(append, 10)).toBe(10);
-    gateway.connect(false);
-    sizes.push(new Reader(replica.sessions, 4).uint());
-    await pass(generationLength);
-  }
-  expect(Math.max(...sizes)).toBe(10 * keptGenerations);
-  replica.shard.installRest(new Reader(replica.sessions));
-  for (const request of replica.log.splice(0)) replica.execute(request);
-  expect(replica.count).toBe(20 * keptGenerations);
-});
+test(
+  "gateways that come and go leave a bounded state, and late copies of their requests have no effect",
+  simulation,
+  async () => {
+    const sizes = [];
+    for (let start = 0; start < 2 * keptGenerations; start++) {
+      const gateway = new Gateway();
+      expect(await gateway.run(append, 10)).toBe(10);
+      gateway.connect(false);
+      sizes.push(new Reader(replica.sessions, 4).uint());
+      await pass(generationLength);
+    }
+    expect(Math.max(...sizes)).toBe(10 * keptGenerations);
+    replica.shard.installRest(new Reader(replica.sessions));
+    for (const request of replica.log.splice(0)) replica.execute(request);
+    expect(replica.count).toBe(20 * keptGenerations);
+  },
+);
 
 test.each([0, 1e11, -1e11])(
   "sessions expire after a gateway whose clock is off by %i ms, and writes pass",

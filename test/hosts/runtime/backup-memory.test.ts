@@ -3,6 +3,7 @@ import { expect, test, vi } from "vitest";
 import { ServiceMachine } from "../../../src/cluster/machines/service/machine.ts";
 import { availableMemory, memoryShortage } from "../../../src/hosts/runtime/node/memory.ts";
 import { TakenBackups } from "../../../src/hosts/runtime/node/taken-backups.ts";
+import { simulation } from "../../support/kinds.ts";
 
 const unlimited = {
   "/proc/self/status": "VmSize:\t      30 kB\nVmData:\t      10 kB\n",
@@ -38,7 +39,7 @@ test.each([
   expect(availableMemory((file) => ({ ...unlimited, ...files })[file] ?? "")).toBe(bytes);
 });
 
-test("a machine has memory for a byte, but not for a petabyte", () => {
+test("a machine has memory for a byte, but not for a petabyte", simulation, () => {
   expect([memoryShortage(1), memoryShortage(2 ** 50)?.needed]).toEqual([null, 2 ** 50 + 2 ** 26]);
 });
 
@@ -51,7 +52,7 @@ test("a replica that lacks the memory does not try to take the backup", () => {
   expect(take).not.toHaveBeenCalled();
 });
 
-test("a replica whose allocation fails refuses, and can be asked again", () => {
+test("a replica whose allocation fails refuses, and can be asked again", simulation, () => {
   const [machine, backups] = [new ServiceMachine(), new TakenBackups()];
   vi.spyOn(machine.backups, "take").mockImplementationOnce(() => new Uint8Array(2 ** 50));
   expect(backups.answer(0, { machine }, question)).toMatchObject({ available: null });

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { ExecutionBacklog } from "../../../src/hosts/runtime/coordinator/execution-backlog.ts";
 import type { ExecutionChunk } from "../../../src/hosts/runtime/node/executions.ts";
+import { simulation } from "../../support/kinds.ts";
 
 const chunkOf = (first: number, records: number): ExecutionChunk => ({
   words: Uint32Array.from({ length: 3 * records }, (_, i) => 3 * first + i),
@@ -8,7 +9,7 @@ const chunkOf = (first: number, records: number): ExecutionChunk => ({
   newKeys: Uint8Array.of(0),
 });
 
-test("each reader gets all its records and keys in order, and a silent one holds up none", () => {
+test("each reader gets all its records and keys in order, and a silent one holds up none", simulation, () => {
   const backlog = new ExecutionBacklog();
   const readers = [0, 1, 2].map(() => {
     const parts: ExecutionChunk[] = [];

@@ -30,14 +30,14 @@ test("clients ask where they are directed, and another replica answers", () => {
 });
 
 describe("a witness", () => {
-  test("is never asked, and no checker misses its state", () => {
+  test("is never asked, and no checker misses its state", simulation, () => {
     // Local reads go to the nearest replica.
     const { outcome, asked } = partners({ options: { witnesses: "1", order: "1,0" }, mixed: {}, readBy: "local" });
     expect(asked).toEqual(new Set([0, 1]));
     expect(outcome).toMatchObject({ violations: [], undecided: ["leaders"], unknown: 0 });
   });
 
-  test("that is not declared is missed", () => {
+  test("that is not declared is missed", simulation, () => {
     const { violations } = simulateProtocol(
       { ...chain, witnesses: undefined },
       { ...short, options: { witnesses: "1" } },

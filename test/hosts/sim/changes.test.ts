@@ -2,6 +2,7 @@ import { firstReplicas, millisecond, replicaSetOf } from "paxbench";
 import { evenTopology, simulateProtocol, type Fault } from "paxbench/testing";
 import { expect, test } from "vitest";
 import raft from "../../../protocols/raft/index.ts";
+import { simulation } from "../../support/kinds.ts";
 
 /** Any two replicas are 10 ms apart; three of five are members. */
 const changing = (steps: readonly Fault[], measured = true) =>
@@ -31,7 +32,7 @@ test("requests of one moment are changes one after the other, each with what the
   expect(catchUps).toMatchObject([{ replica: 3, from: 720_000, done: true }]);
 });
 
-test("one that cannot be carried out lasts to the end of the load", () => {
+test("one that cannot be carried out lasts to the end of the load", simulation, () => {
   const { changes } = changing([
     { type: "crash", replica: 3 },
     { type: "add", replica: 3 },

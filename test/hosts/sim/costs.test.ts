@@ -34,24 +34,32 @@ const costly = (costs: Partial<Costs>, more: TestRun = {}) => {
 describe("one replica alone", () => {
   const alone = { replicas: 1, topology: evenTopology(1, 0) };
 
-  test("answers one client once a turn, and so does it many whose requests have no command in common", () => {
-    const costs = { request: 100, execute: 50 };
-    expect(costly(costs, { ...alone, clientsPerSite: 1 }).response).toMatchObject({ min: 0.15, max: 0.15 });
-    const many = costly(costs, { ...alone, clientsPerSite: 10 });
-    expect(many.perSecond).toBeCloseTo(second / 150, -2);
-    expect(many.response.p50).toBeCloseTo(1.5, 1);
-  });
+  test(
+    "answers one client once a turn, and so does it many whose requests have no command in common",
+    simulation,
+    () => {
+      const costs = { request: 100, execute: 50 };
+      expect(costly(costs, { ...alone, clientsPerSite: 1 }).response).toMatchObject({ min: 0.15, max: 0.15 });
+      const many = costly(costs, { ...alone, clientsPerSite: 10 });
+      expect(many.perSecond).toBeCloseTo(second / 150, -2);
+      expect(many.response.p50).toBeCloseTo(1.5, 1);
+    },
+  );
 
   test.each([
     [1, 110],
     [20, 400],
-  ])("begins a turn once, however much there is to do: %i clients are answered in %i µs", (clientsPerSite, micros) => {
-    // Of many, some are asking again while the others are being answered: it takes two turns.
-    const { perSecond } = costly({ turn: 100, request: 10 }, { ...alone, clientsPerSite });
-    expect(perSecond / ((clientsPerSite * second) / micros)).toBeCloseTo(1, 1);
-  });
+  ])(
+    "begins a turn once, however much there is to do: %i clients are answered in %i µs",
+    simulation,
+    (clientsPerSite, micros) => {
+      // Of many, some are asking again while the others are being answered: it takes two turns.
+      const { perSecond } = costly({ turn: 100, request: 10 }, { ...alone, clientsPerSite });
+      expect(perSecond / ((clientsPerSite * second) / micros)).toBeCloseTo(1, 1);
+    },
+  );
 
-  test("sleeps when it has nothing to do, and that is no work", () => {
+  test("sleeps when it has nothing to do, and that is no work", simulation, () => {
     expect(costly({ wake: 30, turn: 20 }, { ...alone, clientsPerSite: 1 }).response).toMatchObject({
       min: 0.05,
       max: 0.05,
@@ -62,7 +70,7 @@ describe("one replica alone", () => {
 describe("requests that wait for a replica at work", () => {
   const costs = { receive: 200, send: 50, request: 20 };
 
-  test("share a command, up to the batch: fewer messages, more throughput", () => {
+  test("share a command, up to the batch: fewer messages, more throughput", simulation, () => {
     const [single, batched] = [1, 64].map((batch) => costly(costs, { batch, clientsPerSite: 20 }));
     expect(single!.perRequest).toBeGreaterThan(2);
     expect(batched!.perRequest).toBeLessThan(single!.perRequest / 4);

@@ -181,6 +181,7 @@ const written = (sync: number, ...steps: readonly Step[]): number =>
 
 test.each([0, 2 * millisecond])(
   "a slow disk takes its time until it is healed, though otherwise a sync takes %i µs",
+  simulation,
   (sync) => {
     const slow: Step = { at: 0, fault: { type: "slowDisk", replica: 0, sync: 10 * millisecond } };
     const healed: Step = { at: 50 * millisecond, fault: { type: "heal" } };
@@ -189,7 +190,7 @@ test.each([0, 2 * millisecond])(
   },
 );
 
-test("who was asked last may be aimed at; the leader, as long as nobody was", () => {
+test("who was asked last may be aimed at; the leader, as long as nobody was", simulation, () => {
   for (const clientsPerSite of [0, 1]) {
     const history = new RecordedHistory();
     const at = 50 * millisecond;
@@ -354,7 +355,7 @@ describe("recovery is measured from when nothing is broken", () => {
     expect(recoveredAfter(lost, [300, { type: "heal" }])).toBeLessThan(millisecond);
   });
 
-  test("which may be the end of the load, when all is healed", () => {
+  test("which may be the end of the load, when all is healed", simulation, () => {
     expect(recoveredAfter(lost)).not.toBeNull();
   });
 

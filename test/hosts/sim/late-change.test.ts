@@ -4,9 +4,11 @@ import { evenTopology, simulateProtocol } from "paxbench/testing";
 import { expect, test } from "vitest";
 import multipaxos from "../../../protocols/multipaxos/index.ts";
 import raft from "../../../protocols/raft/index.ts";
+import { simulation } from "../../support/kinds.ts";
 
 test.each([multipaxos, raft].map((protocol) => ({ name: protocol.name, protocol: protocol as unknown as Protocol })))(
   "$name: a replica that stood still hands on an old request, and members stay as they were wanted last",
+  simulation,
   ({ protocol }) => {
     const { executedCommands, violations } = simulateProtocol(protocol, {
       replicas: 4,

@@ -6,6 +6,7 @@ import { checkLinearizability, kv } from "../../../src/check/index.ts";
 import type { Fault, Scenario } from "../../../src/cluster/faults/scenario.ts";
 import { summarize } from "../../../src/cluster/measure/latency.ts";
 import { createSequencer } from "./sequencer.ts";
+import { simulation } from "../../support/kinds.ts";
 
 /** 3 replicas 20 ms apart; 300 operations a second over six clients. */
 const open: TestRun = {
@@ -31,7 +32,7 @@ const outcomeOf = (more: TestRun = {}, history?: RecordedHistory) => {
   return { ...outcome, counts: recorder.counts, response: response!, coordinated: coordinated!, late: late! };
 };
 
-test("requests arrive at the rate asked for, never late in virtual time, and the checks hold", () => {
+test("requests arrive at the rate asked for, never late in virtual time, and the checks hold", simulation, () => {
   const history = new RecordedHistory();
   const { counts, late, violations, failed, unknown } = outcomeOf({}, history);
   expect(Math.abs(counts.arrived - 1200) / Math.sqrt(1200)).toBeLessThan(3.3);

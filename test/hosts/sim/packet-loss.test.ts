@@ -34,18 +34,22 @@ describe.each([
   ["to a client", (network: Network, now: number) => network.toSite(1, 0, now)],
   ["from a site without a replica", (network: Network, now: number) => network.fromSite(2, 1, now)],
 ])("a message %s", (_, send) => {
-  test.each([false, true])("is lost once or more often in the expected shares (recorded: %s)", (isRecorded) => {
-    const network = networkOf(0.2, isRecorded);
-    const losses = Array.from(
-      { length: 20_000 },
-      (__, i) => (send(network, i * second) - i * second - trip) / recovery,
-    );
-    expect(losses.every((count) => Number.isInteger(count) && count >= 0)).toBe(true);
-    for (const least of [1, 2, 3]) {
-      const [count, expected] = [losses.filter((each) => each >= least).length, 20_000 * 0.2 ** least];
-      expect(Math.abs(count - expected)).toBeLessThan(4 * Math.sqrt(expected));
-    }
-  });
+  test.each([false, true])(
+    "is lost once or more often in the expected shares (recorded: %s)",
+    simulation,
+    (isRecorded) => {
+      const network = networkOf(0.2, isRecorded);
+      const losses = Array.from(
+        { length: 20_000 },
+        (__, i) => (send(network, i * second) - i * second - trip) / recovery,
+      );
+      expect(losses.every((count) => Number.isInteger(count) && count >= 0)).toBe(true);
+      for (const least of [1, 2, 3]) {
+        const [count, expected] = [losses.filter((each) => each >= least).length, 20_000 * 0.2 ** least];
+        expect(Math.abs(count - expected)).toBeLessThan(4 * Math.sqrt(expected));
+      }
+    },
+  );
 
   test("holds up those behind it, and none overtakes", () => {
     const network = networkOf(0.01);

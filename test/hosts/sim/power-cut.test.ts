@@ -41,7 +41,7 @@ describe("a power cut of all", () => {
     }
   });
 
-  test("loses nothing that was synced, nor what a disk had by chance", () => {
+  test("loses nothing that was synced, nor what a disk had by chance", simulation, () => {
     expect(run("unsynced", crashOfAll("lost"))).toMatchObject({ violations: [], undecided: [] });
     expect(run("life", crashOfAll("kept"))).toMatchObject({ violations: [], undecided: [] });
   });
@@ -76,7 +76,7 @@ test("a single replica that lost what it answered for is named", () => {
   ]);
 });
 
-test("what was broken before a power cut stays what it was", () => {
+test("what was broken before a power cut stays what it was", simulation, () => {
   const usurped = {
     ...raft,
     create: (

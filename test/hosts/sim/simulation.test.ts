@@ -50,7 +50,7 @@ const whole = (more: TestRun) => {
 const firstOf = (flaw: Flaw, more: TestRun = {}) => outcomeOf(flaw, more).violations[0];
 
 describe("a run", () => {
-  test("of a protocol that keeps the rules has nothing to object to", () => {
+  test("of a protocol that keeps the rules has nothing to object to", simulation, () => {
     const { violations, undecided, unknown, executedCommands, recorder } = outcomeOf("none");
     expect([violations, undecided, unknown]).toEqual([[], [], 0]);
     expect(new Set(executedCommands).size).toBe(1);
@@ -65,7 +65,7 @@ describe("a run", () => {
     expect(recorder.counts.longestStall).toBeLessThanOrEqual(20 * millisecond);
   });
 
-  test("goes on where nothing takes time: a replica alone answers within the same instant", () => {
+  test("goes on where nothing takes time: a replica alone answers within the same instant", simulation, () => {
     const { recorder, unknown } = outcomeOf("none", {
       replicas: 1,
       clientsPerSite: 2,
@@ -89,13 +89,13 @@ describe("a run", () => {
     expect(events / recorder.counts.completed).toBeLessThan(2.1);
   });
 
-  test("ends a pause that would outlast it", () => {
+  test("ends a pause that would outlast it", simulation, () => {
     const steps = [{ at: second / 10, fault: { type: "pause", replica: 2, for: 1000 * second } }] as const;
     const { violations, undecided, unknown } = outcomeOf("none", { scenario: { name: "long", steps } });
     expect([violations, undecided, unknown]).toEqual([[], [], 0]);
   });
 
-  test("says every second that it lives", () => {
+  test("says every second that it lives", simulation, () => {
     const seconds: number[] = [];
     outcomeOf(
       "none",
@@ -115,14 +115,14 @@ describe("a run", () => {
     expect(first).not.toEqual(whole({ seed: 4, jitter }));
   });
 
-  test("is the same with and without observers", () => {
+  test("is the same with and without observers", simulation, () => {
     const { events } = outcomeOf("none", {}, { sent() {}, progress() {} });
     expect(events).toBe(whole({}).events);
   });
 });
 
 describe("a protocol that breaks the rules is caught", () => {
-  test("different orders: by key, position and the two replicas", () => {
+  test("different orders: by key, position and the two replicas", simulation, () => {
     const violation = firstOf("swaps pairs", { conflict: 1 });
     expect(violation?.check).toBe("ledger");
     expect(violation?.detail).toMatch(
@@ -131,7 +131,7 @@ describe("a protocol that breaks the rules is caught", () => {
     expect(violation?.detail).toContain("replica 2");
   });
 
-  test("a command executed twice: by replica and command, and not without end", () => {
+  test("a command executed twice: by replica and command, and not without end", simulation, () => {
     const { violations } = outcomeOf("executes twice");
     expect(violations[0]?.check).toBe("exactlyOnce");
     expect(violations[0]?.detail).toMatch(/^replica 2: command \d\.\d+ \(key ".+"\) executed twice$/);
@@ -147,7 +147,7 @@ describe("a protocol that breaks the rules is caught", () => {
     expect(outcome.executedCommands[0]).toBeGreaterThan(20);
   });
 
-  test("a write left out: by the next one of its key", () => {
+  test("a write left out: by the next one of its key", simulation, () => {
     const violation = firstOf("executes one too few", { conflict: 1 });
     expect(violation?.check).toBe("ledger");
     expect(violation?.detail).toMatch(/^key "shared-key" position 9: replica 2 executed .* but replica \d executed/);
@@ -216,7 +216,7 @@ describe("a protocol that breaks the rules is caught", () => {
     expect(recorder.histogram("response", 1).totalCount).toBeGreaterThan(0);
   });
 
-  test("requests that every replica rejects have failed: a definite no", () => {
+  test("requests that every replica rejects have failed: a definite no", simulation, () => {
     expect(refusing()).toEqual({
       failed: 6,
       unknown: 0,
@@ -291,7 +291,7 @@ test("each store is digested once", () => {
   expect(digest).toHaveBeenCalledTimes(3);
 });
 
-test("a failed allocation ends the run, and is no violation of the protocol", () => {
+test("a failed allocation ends the run, and is no violation of the protocol", simulation, () => {
   const sequencer = createSequencer("none");
   const create: AnyProtocol["create"] = (env, effects, options) =>
     Object.assign(sequencer.create(env, effects, options), { onRequest: () => void new ArrayBuffer(2 ** 52) });

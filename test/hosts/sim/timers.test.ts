@@ -7,6 +7,7 @@ import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Step } from "../../../src/cluster/faults/scenario.ts";
 import { simulateProtocol, type AnyProtocol } from "paxbench/testing";
+import { simulation } from "../../support/kinds.ts";
 
 type Name = "drive" | "a" | "b";
 const unused = union({ unused: { value: uint } });
@@ -73,7 +74,7 @@ const crashes = [1, 2, 3].flatMap((replica): Step[] => [
 test.each([
   ["in one life", null],
   ["across crashes", { name: "test", summary: "", steps: crashes }],
-])("every timer fires once, when it is due, %s", async (_, scenario) => {
+])("every timer fires once, when it is due, %s", simulation, async (_, scenario) => {
   await fc.assert(
     fc.property(fc.integer(), (seed) => {
       const { protocol, mistakes, count } = createFidget();

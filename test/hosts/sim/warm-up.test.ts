@@ -2,6 +2,7 @@ import { millisecond, second } from "paxbench";
 import { simulateProtocol, type TestRun } from "paxbench/testing";
 import { expect, test } from "vitest";
 import { createSequencer } from "./sequencer.ts";
+import { simulation } from "../../support/kinds.ts";
 
 const run = (more: TestRun) =>
   simulateProtocol(createSequencer("none"), {
@@ -12,7 +13,7 @@ const run = (more: TestRun) =>
     ...more,
   });
 
-test("a warm-up ends when throughput is steady, and is not measured; faults count from its end", () => {
+test("a warm-up ends when throughput is steady, and is not measured; faults count from its end", simulation, () => {
   const scenario = {
     name: "pause",
     steps: [{ at: 100 * millisecond, fault: { type: "pause", replica: 1, for: 1000 } }],
@@ -27,7 +28,7 @@ test("a warm-up ends when throughput is steady, and is not measured; faults coun
   expect(faultEvents.map(({ at }) => at)).toEqual([100 * millisecond]);
 });
 
-test("it ends at its limit in any case, and says so", () => {
+test("it ends at its limit in any case, and says so", simulation, () => {
   expect(run({ warmup: second }).warmedUp).toEqual({ took: second, transient: null });
 });
 

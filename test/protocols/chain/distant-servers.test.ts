@@ -22,7 +22,7 @@ const timeWithoutThird = (run, workloadOptions = {}) => {
   return recorder.timeByCopies.get(2);
 };
 
-test("a server joins although its round trip to the others is longer than `suspect`", () => {
+test("a server joins although its round trip to the others is longer than `suspect`", simulation, () => {
   const rttMs = [
     [0, 10, 250],
     [10, 0, 250],

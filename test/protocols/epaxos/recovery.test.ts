@@ -95,7 +95,7 @@ describe("schedules in which implementations went wrong", () => {
     }
   });
 
-  test("three ballots of one instance, votes of two of them left (Sutra's counter-example)", () => {
+  test("three ballots of one instance, votes of two of them left (Sutra's counter-example)", simulation, () => {
     const cluster = newCluster(3);
     cluster.request(2, key);
     cluster.drop();

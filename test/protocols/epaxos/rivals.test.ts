@@ -86,7 +86,7 @@ test("four commands that depend on each other in a cycle do not wait forever", (
   for (const replica of [2, 3, 4]) expect(cluster.executed(replica)).toHaveLength(4);
 });
 
-test("a command leader that restarts knows its command, though a no-op has taken its instance", () => {
+test("a command leader that restarts knows its command, though a no-op has taken its instance", simulation, () => {
   const stage = new Stage(5);
   const { cluster } = stage;
   const command = writeOf(0, key);

@@ -2,6 +2,7 @@
 import { describe, expect, test } from "vitest";
 import { compactCommand } from "../../../src/sdk/kit/instances/commands.ts";
 import { inject, messagesOf, newCluster, settle, sweep, type EPaxosCluster } from "./support.ts";
+import { simulation } from "../../support/kinds.ts";
 
 const [earlyKey, key, otherKey] = [6, 7, 8];
 
@@ -30,7 +31,7 @@ const expectAlike = (cluster: EPaxosCluster): void => {
 };
 
 describe("a replica that is left behind", () => {
-  test("gets a snapshot and continues like the others, also after a restart", () => {
+  test("gets a snapshot and continues like the others, also after a restart", simulation, () => {
     const cluster = leftBehind();
     settle(cluster, 4);
     expectAlike(cluster);
@@ -110,7 +111,7 @@ describe("a replica that is left behind", () => {
   });
 });
 
-test("two remaining replicas never each lack what the other has compacted away", () => {
+test("two remaining replicas never each lack what the other has compacted away", simulation, () => {
   const cluster = leftBehind();
   /** Commits commands of `leader` with `voter`. No other replica learns the outcome. */
   const commit = (leader: number, voter: number, of: number, count: number, told: boolean): void => {

@@ -2,8 +2,9 @@
 import { expect, test } from "vitest";
 import epaxos from "../../../protocols/epaxos/index.ts";
 import { traceOf } from "paxbench/testing";
+import { simulation } from "../../support/kinds.ts";
 
-test("five replicas, a command that interferes with none: one round trip, the fast path", () => {
+test("five replicas, a command that interferes with none: one round trip, the fast path", simulation, () => {
   expect(firstInstanceOf(0, { replicas: 5, conflict: 0 })).toMatchInlineSnapshot(`
     "57833 0→1 preAccept {"leader":0,"number":1,"ballot":0,"command":{"id":32,"readOnly":false},"seq":1,"deps":[0,0,0,0,0],"quorum":7}
     57833 0→2 preAccept {"leader":0,"number":1,"ballot":0,"command":{"id":32,"readOnly":false},"seq":1,"deps":[0,0,0,0,0],"quorum":7}
@@ -16,7 +17,7 @@ test("five replicas, a command that interferes with none: one round trip, the fa
   `);
 });
 
-test("five commands at once that all interfere: two round trips, the slow path", () => {
+test("five commands at once that all interfere: two round trips, the slow path", simulation, () => {
   expect(firstInstanceOf(0, { replicas: 5, conflict: 1 })).toMatchInlineSnapshot(`
     "57833 0→1 preAccept {"leader":0,"number":1,"ballot":0,"command":{"id":32,"readOnly":false},"seq":5,"deps":[0,0,0,3,1],"quorum":7}
     57833 0→2 preAccept {"leader":0,"number":1,"ballot":0,"command":{"id":32,"readOnly":false},"seq":5,"deps":[0,0,0,3,1],"quorum":7}

@@ -3,23 +3,28 @@ import { noop } from "paxbench";
 import { expect, test } from "vitest";
 import { around, namesOf, types } from "../stage.ts";
 import { newCluster, suggested, suspect } from "./support.ts";
+import { simulation } from "../../support/kinds.ts";
 
-test("all wait for a crashed replica until it is suspected; from then on its slots are revoked ahead", () => {
-  const cluster = newCluster();
-  cluster.crash(0);
-  const commands = [cluster.request(1, 1)];
-  cluster.run(500);
-  expect(cluster.orders).toEqual([[]]);
-  cluster.run(1000);
-  // More turns than the first revocation covers.
-  while (commands.length < 300) {
-    commands.push(cluster.request(2, 1));
-    cluster.settle(types("prepare"));
-    expect(cluster.incarnations[2]!.executed).toHaveLength(commands.length);
-    cluster.settle();
-  }
-  expect(cluster.orders).toEqual([namesOf(...commands)]);
-});
+test(
+  "all wait for a crashed replica until it is suspected; from then on its slots are revoked ahead",
+  simulation,
+  () => {
+    const cluster = newCluster();
+    cluster.crash(0);
+    const commands = [cluster.request(1, 1)];
+    cluster.run(500);
+    expect(cluster.orders).toEqual([[]]);
+    cluster.run(1000);
+    // More turns than the first revocation covers.
+    while (commands.length < 300) {
+      commands.push(cluster.request(2, 1));
+      cluster.settle(types("prepare"));
+      expect(cluster.incarnations[2]!.executed).toHaveLength(commands.length);
+      cluster.settle();
+    }
+    expect(cluster.orders).toEqual([namesOf(...commands)]);
+  },
+);
 
 test("a revocation keeps a command of which the owner alone knows that it is chosen", () => {
   const cluster = newCluster();

@@ -15,6 +15,7 @@ import {
   v,
   type PaxosCluster,
 } from "./support.ts";
+import { simulation } from "../../support/kinds.ts";
 
 /** The leader executes `count` commands of which replica 2 hears nothing. */
 const clusterWithLaggard = (count: number, bytes = 0): { cluster: PaxosCluster; commands: string[] } => {
@@ -143,7 +144,7 @@ describe("a lagging replica", () => {
     expect(statusOf(cluster, 2).ballot).toBe(b(9, 0));
   });
 
-  test("learns thousands of commands in two round trips", () => {
+  test("learns thousands of commands in two round trips", simulation, () => {
     const { cluster, commands } = clusterWithLaggard(5000);
     heartbeat(cluster);
     for (const type of ["learn", "learned", "learn", "learned"]) cluster.deliverAll({ type });

@@ -250,7 +250,7 @@ describe("the window", () => {
     expect(cluster.executed(2).at(-1)).toBe(nameOf(command));
   });
 
-  test("has a bounded queue behind it; beyond, a client gets a definite no", () => {
+  test("has a bounded queue behind it; beyond, a client gets a definite no", simulation, () => {
     const cluster = full();
     cluster.drop();
     for (let i = 0; i < maxPending; i++) cluster.request(0, i);

@@ -15,6 +15,7 @@ import {
   within,
   type Cluster,
 } from "./schedules.ts";
+import { simulation } from "../../support/kinds.ts";
 
 const names = (commands: readonly Command[]) => commands.map(({ id }) => commandName(id));
 
@@ -46,29 +47,35 @@ const asked = (cluster: Cluster) =>
     message.type === "fetch" ? [[to, message.from, message.end] as const] : [],
   );
 
-test("a promise says how far a long log reaches, and parts of it come from all who have it, each once", () => {
-  const { cluster, commands } = lagging(5, 400);
-  electLast(cluster);
-  for (const to of [1, 2, 3]) cluster.deliver({ to, type: "prepare" });
-  expect(inFlight(cluster, "promise")).toMatchObject([1, 2, 3].map((sender) => ({ sender, length: 400, suffix: [] })));
-  for (const from of [1, 2]) cluster.deliver({ from, type: "promise" });
-  expect(asked(cluster).slice(0, 4)).toEqual([
-    [1, 0, 4],
-    [2, 4, 8],
-    [1, 8, 12],
-    [2, 12, 16],
-  ]);
-  cluster.deliver({ from: 3, type: "promise" }); // late, and welcome
-  const slots = new Map<ReplicaId, number>();
-  while (cluster.inFlight.length > 0) {
-    const { from, message } = cluster.deliver();
-    if (message.type === "part") slots.set(from, (slots.get(from) ?? 0) + message.commands.length);
-  }
-  expect(new Set(slots.keys())).toEqual(new Set([1, 2, 3]));
-  expect([...slots.values()].reduce((sum, count) => sum + count)).toBe(400);
-  expect(ledBy(cluster, 4)).toHaveLength(1);
-  expect(cluster.executed(4)).toEqual(names(commands));
-});
+test(
+  "a promise says how far a long log reaches, and parts of it come from all who have it, each once",
+  simulation,
+  () => {
+    const { cluster, commands } = lagging(5, 400);
+    electLast(cluster);
+    for (const to of [1, 2, 3]) cluster.deliver({ to, type: "prepare" });
+    expect(inFlight(cluster, "promise")).toMatchObject(
+      [1, 2, 3].map((sender) => ({ sender, length: 400, suffix: [] })),
+    );
+    for (const from of [1, 2]) cluster.deliver({ from, type: "promise" });
+    expect(asked(cluster).slice(0, 4)).toEqual([
+      [1, 0, 4],
+      [2, 4, 8],
+      [1, 8, 12],
+      [2, 12, 16],
+    ]);
+    cluster.deliver({ from: 3, type: "promise" }); // late, and welcome
+    const slots = new Map<ReplicaId, number>();
+    while (cluster.inFlight.length > 0) {
+      const { from, message } = cluster.deliver();
+      if (message.type === "part") slots.set(from, (slots.get(from) ?? 0) + message.commands.length);
+    }
+    expect(new Set(slots.keys())).toEqual(new Set([1, 2, 3]));
+    expect([...slots.values()].reduce((sum, count) => sum + count)).toBe(400);
+    expect(ledBy(cluster, 4)).toHaveLength(1);
+    expect(cluster.executed(4)).toEqual(names(commands));
+  },
+);
 
 test("what is only accepted comes from logs of the adopted round, as far as they reach", () => {
   const cluster = startedCluster(5, options);

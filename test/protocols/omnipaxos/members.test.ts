@@ -245,7 +245,7 @@ const joining = (cluster: Cluster): void => {
 };
 
 describe("log migration", () => {
-  test("brings different parts of the log from each replica that has it", () => {
+  test("brings different parts of the log from each replica that has it", simulation, () => {
     const cluster = filled();
     cluster.change(0, firstReplicas(4));
     const asked = new Map<ReplicaId, number[]>();
@@ -287,7 +287,7 @@ describe("log migration", () => {
     expect(cluster.executed(3)).toEqual(cluster.executed(0));
   });
 
-  test("comes before everything else: until then a learner is in no configuration", () => {
+  test("comes before everything else: until then a learner is in no configuration", simulation, () => {
     const cluster = filled();
     const stopSign = cluster.change(1, firstReplicas(4));
     const { journal, replica } = cluster.incarnations[3]!;

@@ -96,7 +96,7 @@ test.each([
   expect(cluster.requestsAt(3)).toEqual(cluster.requestsAt(1));
 });
 
-test("a traitor that withholds its signature from every snapshot does not make the history grow", () => {
+test("a traitor that withholds its signature from every snapshot does not make the history grow", simulation, () => {
   const cluster = new Cluster({ checkpoint: "1" });
   const baseOf = (replica) => {
     cluster.fire(replica, "status");

@@ -36,7 +36,7 @@ test("a key that is forgotten keeps its clock and its attached instances", () =>
   expect(broken).toEqual([]);
 });
 
-test("a key keeps its clock if its own lookup ends a full generation", () => {
+test("a key keeps its clock if its own lookup ends a full generation", simulation, () => {
   const clocks = new Clocks(3);
   const promised = propose(clocks, commandOn([0]), 0, 1, 100);
   clocks.forgetIdleKeys();

@@ -1,6 +1,7 @@
 /** The figures and tables of the clients' messages, the probes and the sites' distributions, which older results lack. */
 import { expect, test } from "vitest";
 import { curvesOf, decidedBy, figuresOf, resultOf, run, sectionsOf, sourceOf } from "../fixture.ts";
+import { simulation } from "../../support/kinds.ts";
 
 const withClients = (one) => ({
   ...one,
@@ -15,7 +16,7 @@ const sweepOf = (...runs) => decidedBy(undefined, runs.flat());
 const specIn = (source, name: string) => figuresOf(source).find((figure) => figure.name === name).spec;
 const valuesOf = (spec, field: string) => [...new Set(spec.data.values.map((row) => row[field]))];
 
-test("the figure of messages includes those of clients, unless a run has not counted them", () => {
+test("the figure of messages includes those of clients, unless a run has not counted them", simulation, () => {
   const [first, second] = [0, 1].map((protocol) => runsOf(protocol).map(withClients));
   const all = specIn(sourceOf(sweepOf(first, second)), "messages-by-conflict");
   expect([all.usermeta.title, valuesOf(all, "median")]).toEqual([expect.stringContaining("clients"), [13]]);
@@ -59,7 +60,7 @@ const withSiteCurves = (result, has = (_run) => true) => {
   return specIn(sourceOf(result, [...pooled, ...weighted]), "latency-cdf-by-conflict");
 };
 
-test("a sweep has a panel for each point, with the median of the repeats' weighted distributions", () => {
+test("a sweep has a panel for each point, with the median of the repeats' weighted distributions", simulation, () => {
   const spec = withSiteCurves(sweepOf(runsOf(0, [1, 2, 3]), runsOf(1, [1, 2, 3])));
   expect(spec.usermeta.title).toContain("sites weighted equally");
   expect(new Set(spec.data.values.map(({ panel, ms }) => `${panel}: ${Math.round(ms)}`))).toEqual(

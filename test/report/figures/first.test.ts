@@ -44,7 +44,7 @@ const turnsIn = (figure) =>
       `${series.at(-1)} ${pieces?.map(({ turn, turns }) => `${turn}/${turns}`).join("+") ?? "alone"}${isLeftOut ? "" : " mark"}`,
   );
 
-test("curves that would cover each other take turns with their dashes and marks", () => {
+test("curves that would cover each other take turns with their dashes and marks", simulation, () => {
   const runs = [500, 505, 300].map((throughputOpsPerSec, id) => run(id, { throughputOpsPerSec }));
   const [first] = figuresOf(sweep({ conflict: [0, 1] }, () => runs, "throughput"));
   expect(turnsIn(first)).toEqual(["A 0/2 mark", "B 1/2", "C alone mark", "A 0/2", "B 1/2 mark", "C alone mark"]);
@@ -64,13 +64,13 @@ test("a curve has its own dashes again where it parts from the others", simulati
 const equalWithThree = ({ replicas }) =>
   [500, replicas === 3 ? 500 : 300].map((throughputOpsPerSec, id) => run(id, { throughputOpsPerSec }));
 
-test("each panel decides that for itself", () => {
+test("each panel decides that for itself", simulation, () => {
   const figures = figuresOf(sweep({ conflict: [0, 1], replicas: [3, 5] }, equalWithThree, "throughput"));
   const turns = turnsIn(figures.find(({ name }) => name === "throughput-by-conflict"));
   expect(turns.map((one) => one.includes("alone"))).toEqual([false, false, false, false, true, true, true, true]);
 });
 
-test("equal bars are one row, which the page finds by each of their names", () => {
+test("equal bars are one row, which the page finds by each of their names", simulation, () => {
   const runs = [500, 500, 300].map((throughputOpsPerSec, id) => run(id, { throughputOpsPerSec }));
   const [first] = figuresOf(sweep({ leader: ["A", "B"] }, () => runs, "throughput"));
   const both = "Protocol A, Protocol B";
@@ -122,7 +122,7 @@ test("all panels of bars have grid lines, and the last has the labels of the axi
   expect([svg.match(/role-axis-grid/g).length, svg.match(/>0</g).length]).toEqual([2, 1]);
 });
 
-test("a protocol that stopped serving has no bar, and says so", () => {
+test("a protocol that stopped serving has no bar, and says so", simulation, () => {
   const events = [{ atMs: 1000, fault: { type: "crash", replica: 0 } }];
   const timeline = { windowMs: 1000, completed: [500, 0, 0, 0, 0, 0, 0, 0, 0, 0] };
   const runsAt = ({ scenario }) =>
@@ -143,26 +143,33 @@ test("a protocol that stopped serving has no bar, and says so", () => {
   );
 });
 
-test("the latencies of a protocol that stopped serving say so, because they are only those of its replies", () => {
-  const events = [{ atMs: 1000, fault: { type: "crash", replica: 0 } }];
-  const timeline = { windowMs: 1000, completed: [500, 0, 0, 0, 0, 0, 0, 0, 0, 0] };
-  const runsAt = ({ scenario }) =>
-    [0, 1].map((id) =>
-      run(id, { scenario, faults: { ...faults, events }, ...(id === 1 && scenario === "b" && { timeline }) }),
-    );
-  const { result } = sweep({ scenario: ["a", "b"] }, runsAt);
-  const plain = resultOf(...runsAt({ scenario: "b" }));
-  for (const kind of ["latency-cdf", "latency-by-site"]) {
-    const [swept, alone] = [result, plain].map((one) =>
-      figuresOf(sourceOf(one)).find(({ name }) => name.startsWith(kind)),
-    );
-    expect(swept.spec.facet.sort.map((name) => name.trim())).toEqual(["scenario a", "scenario b: Protocol B stopped"]);
-    expect([swept, alone].map((figure) => metaOf(figure).series[1].label)).toEqual([
-      "Protocol B",
-      "Protocol B (stopped)",
-    ]);
-  }
-});
+test(
+  "the latencies of a protocol that stopped serving say so, because they are only those of its replies",
+  simulation,
+  () => {
+    const events = [{ atMs: 1000, fault: { type: "crash", replica: 0 } }];
+    const timeline = { windowMs: 1000, completed: [500, 0, 0, 0, 0, 0, 0, 0, 0, 0] };
+    const runsAt = ({ scenario }) =>
+      [0, 1].map((id) =>
+        run(id, { scenario, faults: { ...faults, events }, ...(id === 1 && scenario === "b" && { timeline }) }),
+      );
+    const { result } = sweep({ scenario: ["a", "b"] }, runsAt);
+    const plain = resultOf(...runsAt({ scenario: "b" }));
+    for (const kind of ["latency-cdf", "latency-by-site"]) {
+      const [swept, alone] = [result, plain].map((one) =>
+        figuresOf(sourceOf(one)).find(({ name }) => name.startsWith(kind)),
+      );
+      expect(swept.spec.facet.sort.map((name) => name.trim())).toEqual([
+        "scenario a",
+        "scenario b: Protocol B stopped",
+      ]);
+      expect([swept, alone].map((figure) => metaOf(figure).series[1].label)).toEqual([
+        "Protocol B",
+        "Protocol B (stopped)",
+      ]);
+    }
+  },
+);
 
 test.each([
   ["siteMean.mean", 0, ({ sites }) => mean(sites.map(({ latencyMs }) => latencyMs.response.mean))],
@@ -180,7 +187,7 @@ const shownOf = (source) => figuresOf(source).flatMap(({ name, isShown }) => (is
 test.each([
   [1000, false],
   [400, true],
-])("with %i of 1,000 offered ops/s served, throughput has a figure: %s", (throughputOpsPerSec, isDrawn) => {
+])("with %i of 1,000 offered ops/s served, throughput has a figure: %s", simulation, (throughputOpsPerSec, isDrawn) => {
   const { response } = run(0).latencyMs;
   const load = { rateOpsPerSec: 1000, offeredOpsPerSec: 1000, arrived: 10_000, dropped: 0, arrivals: "poisson" };
   const openLoop = { ...load, lateMs: response, coordinatedMs: response };

@@ -14,18 +14,22 @@ const runs = values.flatMap((conflict) =>
 const figures = figuresOf(sourceOf({ ...resultOf(...runs), sweep: { vary: [{ key: "conflict", values }] } }, []));
 const specOf = (name) => figures.find((figure) => figure.name === name).spec;
 
-test("low conflict rates have room and labels in per cent, and close series have their marks at their true position", async () => {
-  const svg = await toSvg(specOf("throughput-by-conflict"));
-  const ticks = [
-    ...svg.matchAll(/<text text-anchor="middle" transform="translate\(([\d.]+),[^>]*opacity="1">([\d %]+)</g),
-  ];
-  expect(ticks.map(([, , text]) => text)).toEqual(["0", "2", "10", "100"]);
-  expect(ticks[1][1] - ticks[0][1]).toBeGreaterThan(50);
-  const marks = [...svg.matchAll(/<path[^>]*data-tip="conflict rate 2 %[^>]*>/g)].map(([mark]) =>
-    /translate\(([\d.]+),([\d.]+)\)/.exec(mark).slice(1).map(Number),
-  );
-  expect(marks.map(([x]) => Math.round(x - marks[1][0]))).toEqual([0, 0, 0]);
-});
+test(
+  "low conflict rates have room and labels in per cent, and close series have their marks at their true position",
+  simulation,
+  async () => {
+    const svg = await toSvg(specOf("throughput-by-conflict"));
+    const ticks = [
+      ...svg.matchAll(/<text text-anchor="middle" transform="translate\(([\d.]+),[^>]*opacity="1">([\d %]+)</g),
+    ];
+    expect(ticks.map(([, , text]) => text)).toEqual(["0", "2", "10", "100"]);
+    expect(ticks[1][1] - ticks[0][1]).toBeGreaterThan(50);
+    const marks = [...svg.matchAll(/<path[^>]*data-tip="conflict rate 2 %[^>]*>/g)].map(([mark]) =>
+      /translate\(([\d.]+),([\d.]+)\)/.exec(mark).slice(1).map(Number),
+    );
+    expect(marks.map(([x]) => Math.round(x - marks[1][0]))).toEqual([0, 0, 0]);
+  },
+);
 
 test.each([
   ["conflict", [0, 0.25, 0.5, 1], "linear", "conflict rate (%)"],
@@ -73,7 +77,7 @@ test("bars by site give way to marks on a logarithmic axis if the tails would dw
   ]);
 });
 
-test("a latency near zero is drawn, and a site without replies is not", async () => {
+test("a latency near zero is drawn, and a site without replies is not", simulation, async () => {
   const sites = run(0, { siteCount: 4 }).sites.map((site, i) => {
     const response = { ...site.latencyMs.response, ...[{ p50: 0.1, p99: 0.1 }, { count: 0 }][i] };
     return { ...site, latencyMs: { ...site.latencyMs, response } };

@@ -149,7 +149,7 @@ test(
 
 const namesIn = (result) => figuresOf(sourceOf(result)).map(({ name }) => name);
 
-test("so does a comparison without a sweep, and other reports with a scenario gain the figure", () => {
+test("so does a comparison without a sweep, and other reports with a scenario gain the figure", simulation, () => {
   const kinds = ["service-by-site", "longestWait", "throughput-over-time", "latency-cdf", "latency-by-site"];
   expect(namesIn(resultOf(faulty(0), faulty(1)))).toEqual(kinds);
   const other = namesIn(decidedBy("throughput", scenarios()));

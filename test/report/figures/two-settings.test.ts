@@ -3,6 +3,7 @@ import { answerTo } from "../../../src/report/findings/answer.ts";
 import { sweptSettings } from "../../../src/report/series/families.ts";
 import { styleOf, stylesOf, valueColours } from "../../../src/report/series/style.ts";
 import { figuresOf, resultOf, run, sourceOf } from "../fixture.ts";
+import { simulation } from "../../support/kinds.ts";
 
 const values = { mix: ["c", "a", "b"], replicas: [1, 5], clients: [1, 10, 30], order: ["slow", "fast"] };
 
@@ -38,6 +39,7 @@ test.each([
   [["replicas", "mix"], [0], sizes, loads],
 ])(
   "of %j, the first groups the bars and the second colours them, for the protocols %j",
+  simulation,
   (keys, protocols, groups, colours) => {
     const figure = figureOf(swept(keys, protocols), "throughput-by-replicas");
     for (const { spec, facet, data } of [figure.spec, figure.drawFor(paper)]) {
@@ -55,14 +57,20 @@ test.each([
   },
 );
 
-test("the settings of one protocol are lines of one panel, and the figure names a workload that has a title", () => {
-  const figure = figureOf(swept(["clients", "replicas"], [0]), "throughput-by-clients");
-  expect(figure.spec.facet).toBeUndefined();
-  expect(figure.spec.usermeta.series.map(({ label }) => label)).toEqual(sizes.map((one) => `${run(0).title}, ${one}`));
-  expect(figure.spec.title.text[0]).toMatch(/^Load A: /);
-  expect(figure.drawFor(paper).title.text).toBe("Load A");
-  expect(figureOf(swept(["clients", "replicas"], [0, 1]), "throughput-by-clients").spec.facet.sort).toEqual(sizes);
-});
+test(
+  "the settings of one protocol are lines of one panel, and the figure names a workload that has a title",
+  simulation,
+  () => {
+    const figure = figureOf(swept(["clients", "replicas"], [0]), "throughput-by-clients");
+    expect(figure.spec.facet).toBeUndefined();
+    expect(figure.spec.usermeta.series.map(({ label }) => label)).toEqual(
+      sizes.map((one) => `${run(0).title}, ${one}`),
+    );
+    expect(figure.spec.title.text[0]).toMatch(/^Load A: /);
+    expect(figure.drawFor(paper).title.text).toBe("Load A");
+    expect(figureOf(swept(["clients", "replicas"], [0, 1]), "throughput-by-clients").spec.facet.sort).toEqual(sizes);
+  },
+);
 
 const named = (setting) => `${run(0).title} with ${setting}`;
 
@@ -83,7 +91,7 @@ test("no protocol has the colour of a value", () => {
   for (let index = 0; index < 12; index++) expect(valueColours).not.toContain(styleOf(index).colour);
 });
 
-test("the map of winners has words in the typed order from the top", () => {
+test("the map of winners has words in the typed order from the top", simulation, () => {
   const { spec } = figureOf(swept(["mix", "replicas"], [0, 1]), "winners-throughput-by-replicas");
   expect(spec.vconcat[0].encoding.y.scale.domain).toEqual(values.mix);
 });

@@ -18,13 +18,13 @@ import { simulation } from "../../support/kinds.ts";
 const first = (source, count) => figuresOf(source).slice(0, count);
 
 test.each([
-  ["odd names", figuresOf(oddRun)],
-  ["two axes", first(sweepOf(8, { clients: [1, 4, 16], conflict: [0, 0.02, 1] }), 2)],
-  ["words", first(sweepOf(3, { mix: ["a", "read-mostly"], seed: [1, 2] }), 1)],
+  ["odd names", () => figuresOf(oddRun)],
+  ["two axes", () => first(sweepOf(8, { clients: [1, 4, 16], conflict: [0, 0.02, 1] }), 2)],
+  ["words", () => first(sweepOf(3, { mix: ["a", "read-mostly"], seed: [1, 2] }), 1)],
 ])("the figures of %s are 3.33 in wide, with text of at least 8 pt and no title", simulation, async (_, figures) => {
   const warn = vi.spyOn(console, "warn");
   onTestFinished(() => warn.mockRestore());
-  for (const figure of figures) {
+  for (const figure of figures()) {
     const [{ svg, title }] = await inColumn(figure);
     const pdf = Buffer.from(await toPdf(svg)).toString("latin1");
     const [width, height] = /MediaBox \[0 0 (\S+) (\S+)\]/.exec(pdf).slice(1).map(Number);
@@ -40,7 +40,7 @@ test.each([
   expect(warn.mock.calls).toEqual([]);
 });
 
-test("the parts of a tall figure have each panel once", () => {
+test("the parts of a tall figure have each panel once", simulation, () => {
   const [figure] = figuresOf(sweepOf(1, { conflict: [0, 1], keys: [1, 2, 3, 4, 5, 6, 7, 8, 9] }));
   const parts = [0, 1, 2].map((part) => figure.drawFor({ paper: true, width: 280, height: 580, part }));
   expect(parts[0].usermeta.parts).toBe(3);
@@ -86,7 +86,7 @@ test("a sweep has a small table for each measure, with a column for each value",
   );
 });
 
-test("a large table is divided, and keeps each cell once and each row's name in every part", () => {
+test("a large table is divided, and keeps each cell once and each row's name in every part", simulation, () => {
   const rows = Array.from({ length: 60 }, (_, row) => [
     `row${row}`,
     ...Array.from({ length: 20 }, (_no, i) => `${row}.${i}.00`),
@@ -142,11 +142,15 @@ const repeats = (conflict) =>
     [0, 1].map((id) => run(id, { seed, repeat: seed, varied: { conflict }, throughputOpsPerSec: rate + 10 * id })),
   );
 
-test("the table of an answer has its numbers in line and the best in bold, and its caption gives no advice", () => {
-  const runs = [83.7, 123].map((throughputOpsPerSec, id) => run(id, { throughputOpsPerSec }));
-  const latex = latexOf({ ...gridOf(tableOf(runs)), name: "x", title: "" }, "x", ["Title"]);
-  expect(latex).toContain("{@{}lr@{}}");
-  expect(latex).toContain(String.raw`Protocol B & {\fontseries{b}\selectfont 123}\phantom{.0} \\`);
-  const { caption } = tableOf([0, 1].flatMap(repeats));
-  expect(caption.at(-1)).toBe("~ marks a value that is too close to call against the best");
-});
+test(
+  "the table of an answer has its numbers in line and the best in bold, and its caption gives no advice",
+  simulation,
+  () => {
+    const runs = [83.7, 123].map((throughputOpsPerSec, id) => run(id, { throughputOpsPerSec }));
+    const latex = latexOf({ ...gridOf(tableOf(runs)), name: "x", title: "" }, "x", ["Title"]);
+    expect(latex).toContain("{@{}lr@{}}");
+    expect(latex).toContain(String.raw`Protocol B & {\fontseries{b}\selectfont 123}\phantom{.0} \\`);
+    const { caption } = tableOf([0, 1].flatMap(repeats));
+    expect(caption.at(-1)).toBe("~ marks a value that is too close to call against the best");
+  },
+);

@@ -3,6 +3,7 @@ import { describe, expect, test } from "vitest";
 import type { ResultFile, RunResult, Varied } from "../../../src/bench/result/result.ts";
 import { sweepCells } from "../../../src/report/series/sweep.ts";
 import { figuresOf, resultOf, run, sourceOf } from "../fixture.ts";
+import { simulation } from "../../support/kinds.ts";
 
 type Axes = NonNullable<ResultFile["sweep"]>["vary"];
 
@@ -53,7 +54,7 @@ describe("figures of a sweep", () => {
     expect(new Set(pointsIn(drawn[2]!.spec).map(({ series }) => series))).toEqual(new Set(["Protocol A"]));
   });
 
-  test("a panel for each value of what else varies", () => {
+  test("a panel for each value of what else varies", simulation, () => {
     const points = ["a", "b"].flatMap((mix) => byConflict.map((point) => ({ mix, ...point })));
     const first = figuresOf(sourceOf(swept([mixes, conflict], points), [])).find(isThroughput);
     expect(first).toMatchObject({ name: "throughput-by-conflict", spec: { facet: { sort: ["mix a", "mix b"] } } });
@@ -105,7 +106,7 @@ describe("figures of a sweep", () => {
     );
   });
 
-  test("words, and replicas beside them, make bars", () => {
+  test("words, and replicas beside them, make bars", simulation, () => {
     const points = ["a", "b"].flatMap((mix) => [3, 5].map((replicas) => ({ mix, replicas })));
     const drawn = figuresOf(sourceOf(swept([mixes, { key: "replicas", values: [3, 5] }], points), []));
     expect(drawn.map(({ name }) => name)).toEqual(
@@ -144,7 +145,7 @@ describe("figures of a sweep", () => {
     });
   });
 
-  test("seeds are repeats: medians with bounds, and what those are", () => {
+  test("seeds are repeats: medians with bounds, and what those are", simulation, () => {
     const { spec } = figuresOf(sourceOf(swept([conflict], byConflict, 3), [])).find(isThroughput)!;
     expect(pointsIn(spec).find(({ series }) => series === "Protocol A")).toMatchObject({
       median: 2000,

@@ -4,6 +4,7 @@ import { refinedAxis } from "../../../src/report/series/sweep.ts";
 import { areTimes } from "../../../src/report/series/times.ts";
 import { csvOfTable } from "../../../src/report/tables/table.ts";
 import { decidedBy, run, sectionsOf, sourceOf } from "../fixture.ts";
+import { simulation } from "../../support/kinds.ts";
 
 /** The second protocol overtakes the first after the second of the `values`. */
 const sweepOver = (key, values, others = [{}]) =>
@@ -45,7 +46,7 @@ test.each([
   ["conflict", [0, 1]],
   ["conflict", [0, 0.5, 1]],
   ["scenario", ["a", "b"]],
-])("a time is the answer's axis beside %s, whose files stay", (key, values) => {
+])("a time is the answer's axis beside %s, whose files stay", simulation, (key, values) => {
   const result = sweepOver(
     "think",
     ["1ms", "2ms", "4ms"],
@@ -58,7 +59,7 @@ test.each([
   ]);
 });
 
-test("a time has folded curves beside a longer list of numbers", () => {
+test("a time has folded curves beside a longer list of numbers", simulation, () => {
   const result = sweepOver("conflict", [0, 0.5, 1], [{ think: "1ms" }, { think: "2ms" }]);
   expect(sectionsOf(sourceOf(result))).toMatchObject([
     { key: "conflict", isFolded: false },

@@ -4,6 +4,7 @@ import { toleranceKey } from "../../../src/report/series/tolerance.ts";
 import { metaOf } from "../../../src/report/figures/figures.ts";
 import { runTable } from "../../../src/report/tables/tables.ts";
 import { figuresOf, noLatency, resultOf, run, sourceOf } from "../fixture.ts";
+import { simulation } from "../../support/kinds.ts";
 
 const legendOf = (runs, vary?) =>
   metaOf(figuresOf(sourceOf({ ...resultOf(...runs), ...(vary && { sweep: { vary } }) }))[0]).series.map(
@@ -43,7 +44,7 @@ test("an unknown number is not taken for the usual one", () => {
 const sized = (id, of) =>
   [3, 5].map((replicas) => run(id, { siteCount: replicas, varied: { replicas }, toleratedFailures: of(replicas) }));
 
-test("in a sweep over replicas, protocols are compared at equal sizes and each stays one series", () => {
+test("in a sweep over replicas, protocols are compared at equal sizes and each stays one series", simulation, () => {
   const vary = [{ key: "replicas", values: [3, 5] }];
   const usual = [0, 1].flatMap((id) => sized(id, (replicas) => (replicas - 1) / 2));
   expect(legendOf(usual, vary)).toEqual(["Protocol A", "Protocol B"]);

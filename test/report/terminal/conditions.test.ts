@@ -4,6 +4,7 @@ import { planOf } from "../../../src/bench/plan/plan.ts";
 import { header } from "../../../src/report/terminal/header.ts";
 import { flagsOf } from "../../support/flags.ts";
 import { simulatedResults } from "../../support/simulated-result.ts";
+import { simulation } from "../../support/kinds.ts";
 
 const runsOf = async (changes) => {
   const flags = { protocol: ["raft"], topology: "lan", clients: "1", warmup: "10ms", duration: "10ms", ...changes };
@@ -22,7 +23,7 @@ test.each([
   [{ ...regions, protocol: ["epaxos"] }, /per site/, /leader/],
   [{ set: ["reads=0.5"], "read-by": "lease" }, /50 % reads · lease reads/, /options/],
   [{ set: ["timeoutScale=2", "raft.heartbeat=70"] }, /heartbeat=70, timeoutScale=2/, /Timeout/],
-])("the header of a run with %j", async (flags, stated, omitted) => {
+])("the header of a run with %j", simulation, async (flags, stated, omitted) => {
   const text = header(await runsOf(flags), [], "brief");
   expect(text).toMatch(stated);
   expect(text).not.toMatch(omitted);

@@ -18,6 +18,7 @@ import {
 import * as fc from "fast-check";
 import { describe, expect, expectTypeOf, test } from "vitest";
 import { DecodeError, Reader, Writer } from "../../../src/sdk/core/bytes.ts";
+import { simulation } from "../../support/kinds.ts";
 
 const encode = <T>(codec: Codec<T>, value: T): Uint8Array => {
   const writer = new Writer();
@@ -87,7 +88,7 @@ describe("a table of messages", () => {
     expect(() => encode(messages, { type: "pong" } as never)).toThrow(new TypeError("no such row: pong"));
   });
 
-  test("no string of bytes does anything but decode or raise a DecodeError", async () => {
+  test("no string of bytes does anything but decode or raise a DecodeError", simulation, async () => {
     await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 40 }), (random) => {
         expect(outcomeOf(random)).toMatch(/^(decoded|DecodeError)$/);
@@ -180,7 +181,7 @@ describe("numbers in a row", () => {
     );
   });
 
-  test("are refused wherever they are cut off, whatever follows in the buffer", async () => {
+  test("are refused wherever they are cut off, whatever follows in the buffer", simulation, async () => {
     await fc.assert(
       fc.property(rows, (value) => {
         const whole = encode(row, value);

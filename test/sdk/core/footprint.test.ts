@@ -20,7 +20,7 @@ const encoded = (operation: Operation): Reader => {
   return new Reader(writer.copy());
 };
 
-test("operations and their bytes touch the same keys, and nothing is left over", async () => {
+test("operations and their bytes touch the same keys, and nothing is left over", simulation, async () => {
   const footprint = new Footprint();
   await fc.assert(
     fc.property(fc.array(operations, { maxLength: 6 }), (all) => {

@@ -1,6 +1,7 @@
 import { createRandom, hashText } from "paxbench";
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { simulation } from "../../support/kinds.ts";
 
 const draws = (seed: number, stream: string, count = 8): number[] => {
   const random = createRandom(seed, stream);
@@ -40,7 +41,7 @@ describe("createRandom", () => {
     expect(draws(1, "x")).not.toEqual(draws(1 + 2 ** 32, "x"));
   });
 
-  test("stays below its limit and at 0 or above, in unit too", async () => {
+  test("stays below its limit and at 0 or above, in unit too", simulation, async () => {
     await fc.assert(
       fc.property(fc.integer(), fc.integer({ min: 1, max: 2 ** 32 }), (seed, limit) => {
         const random = createRandom(seed, "limits");

@@ -92,7 +92,7 @@ test("a set is no JSON, although Vega-Lite has given sets a toJSON", async () =>
 describe("the audit", () => {
   const calls = firstCallsOf(workloadOf(bank), {}, 300);
 
-  test("passes a correct machine", () => {
+  test("passes a correct machine", simulation, () => {
     expect([1, 2, 3].map((seed) => audit(bank, calls, seed))).toEqual([null, null, null]);
   });
 

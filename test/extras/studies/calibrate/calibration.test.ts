@@ -18,6 +18,7 @@ import { rareKinds, workKinds, type Work } from "../../../../src/cluster/measure
 import { costOf, noCosts, type Costs } from "../../../../src/hosts/sim/costs.ts";
 import { run } from "../../../report/fixture.ts";
 import { flagsOf } from "../../../support/flags.ts";
+import { simulation } from "../../../support/kinds.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-calibrate-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -178,7 +179,7 @@ describe("on a machine that slows down from group to group", () => {
     return (await runPoints(points, "", () => {}, new AbortController().signal, runGroup))!;
   };
 
-  test("neither the drift nor the held-out loads enter the fit", async () => {
+  test("neither the drift nor the held-out loads enter the fit", simulation, async () => {
     const runs = await drifting();
     expect(errorOf(runs)).toBeLessThan(0.01);
     expect(errorOf(runs.map(({ point, result }) => ({ point, result, slowdown: 1 })))).toBeGreaterThan(0.1);
@@ -246,7 +247,7 @@ test("a twin is the same load in virtual time, on a machine of as many cores", a
   });
 });
 
-test("the twin of slowed replicas has a core for each, which is as slow", async () => {
+test("the twin of slowed replicas has a core for each, which is as slow", simulation, async () => {
   const { file } = calibrate(await measured(), rare, "lab", "measured in a test");
   const { plan } = twinsOf(await pointsFor({ "replica-cpu": "1/8", protocol: ["raft", "epaxos"] }), file, 2).at(-1)!;
   expect(plan).toMatchObject({

@@ -12,6 +12,7 @@ import { rankSummary } from "../../../../src/extras/studies/rank/summary.ts";
 import { Goal } from "../../../../src/extras/studies/rank/target.ts";
 import { run } from "../../../report/fixture.ts";
 import { flagsOf } from "../../../support/flags.ts";
+import { simulation } from "../../../support/kinds.ts";
 
 const template = run(0);
 
@@ -54,7 +55,7 @@ const firstChoices = async (flags: Partial<RunFlags>, latency: Latency) => {
   return [...new Set(all.map(({ advice }) => /(?:choose|nearest is) (.*?):/.exec(advice[0]!)![1]))];
 };
 
-test("a choice with two levels is not advised over a steady one between them", async () => {
+test("a choice with two levels is not advised over a steady one between them", simulation, async () => {
   const latency = cycling({ epaxos: [60, 90], raft: [75] });
   expect(await firstChoices({}, latency)).toEqual(["raft with the leader at us-east-1"]);
   const { advice } = await ranked({ seed: "2" }, latency);
@@ -65,29 +66,37 @@ test.each([
   ["replica", 80, true],
   ["replica", 70, false],
   ["network", 80, false],
-])("with the limit %s, %d ms against 100 is within the error of the costs: %s", async (by, ms, isWithin) => {
-  const changes = { costs: { name: "some", offBy: 0.3, micros: { inputs: 1 } }, limit: { by, detail: "" } };
-  const { advice } = await ranked({}, cycling({ epaxos: [ms], raft: [100] }), "best", changes);
-  expect(advice[0]!.includes("raft may be faster: the difference is within the 30 % error")).toBe(isWithin);
-});
+])(
+  "with the limit %s, %d ms against 100 is within the error of the costs: %s",
+  simulation,
+  async (by, ms, isWithin) => {
+    const changes = { costs: { name: "some", offBy: 0.3, micros: { inputs: 1 } }, limit: { by, detail: "" } };
+    const { advice } = await ranked({}, cycling({ epaxos: [ms], raft: [100] }), "best", changes);
+    expect(advice[0]!.includes("raft may be faster: the difference is within the 30 % error")).toBe(isWithin);
+  },
+);
 
-test("a lower p99 within the error of the costs is no reason for an alternative", async () => {
+test("a lower p99 within the error of the costs is no reason for an alternative", simulation, async () => {
   const latency = cycling({ epaxos: [[50, 300]], raft: [[100, 250]] });
   const changes = { costs: { name: "some", offBy: 0.3, micros: { inputs: 1 } }, limit: { by: "replica", detail: "" } };
   expect((await ranked({}, latency)).advice[1]).toContain("For a lower p99");
   expect((await ranked({}, latency, "best", changes)).advice[1]).not.toContain("For a lower p99");
 });
 
-test("choices whose seeds overlap are told apart by their estimates, and a lead with every seed wins", async () => {
-  expect(await firstChoices({}, cycling({ epaxos: [99, 101], raft: [100] }))).toEqual(["epaxos"]);
-  expect(await firstChoices({}, cycling({ epaxos: [101, 102], raft: [100] }))).toEqual([
-    expect.stringMatching(/^raft/),
-  ]);
-  const missed = { threshold: ["response.mean<50ms"] };
-  expect(await firstChoices(missed, cycling({ epaxos: [99, 101], raft: [100] }))).toEqual(["epaxos"]);
-});
+test(
+  "choices whose seeds overlap are told apart by their estimates, and a lead with every seed wins",
+  simulation,
+  async () => {
+    expect(await firstChoices({}, cycling({ epaxos: [99, 101], raft: [100] }))).toEqual(["epaxos"]);
+    expect(await firstChoices({}, cycling({ epaxos: [101, 102], raft: [100] }))).toEqual([
+      expect.stringMatching(/^raft/),
+    ]);
+    const missed = { threshold: ["response.mean<50ms"] };
+    expect(await firstChoices(missed, cycling({ epaxos: [99, 101], raft: [100] }))).toEqual(["epaxos"]);
+  },
+);
 
-test("names break the last tie, in any order of the protocols", async () => {
+test("names break the last tie, in any order of the protocols", simulation, async () => {
   const latency = cycling({
     epaxos: [
       [99, 200],
@@ -123,7 +132,7 @@ test.each([
   expect(advice[1]).toMatch(second);
 });
 
-test("a target that one seed misses is missed, also after the loss of a region", async () => {
+test("a target that one seed misses is missed, also after the loss of a region", simulation, async () => {
   const flags = { protocol: ["epaxos"], threshold: ["response.mean<100ms"] };
   const unlucky = cycling({ epaxos: [80, 80, 80, 120, 80] });
   expect((await ranked(flags, unlucky)).advice).toEqual([expect.stringMatching(/^No row meets .*: 120 ms for/)]);
@@ -131,7 +140,7 @@ test("a target that one seed misses is missed, also after the loss of a region",
   expect(advice[0]).toMatch(/the target is missed: 120 ms for/);
 });
 
-test("of equal losses, the region with the first name is the worst", async () => {
+test("of equal losses, the region with the first name is the worst", simulation, async () => {
   for (const seed of seeds) {
     const latency: Latency = ({ index }) => 100 + ((Math.floor(index / 5) * Number(seed)) % 7) / 10;
     const { advice } = await ranked({ protocol: ["raft"], seed }, latency);
@@ -168,22 +177,26 @@ test("a protocol's choices are sifted with one seed, and its best gets five even
   ]);
 });
 
-test("a row that has missed the target gets more seeds only if it is the best of its protocol", async () => {
-  const flags = flagsOf({ topology: "epaxos5-aws-2020", protocol: ["epaxos"], threshold: ["response.mean<150ms"] });
-  const choice = siteChoiceOf(flags);
-  const sizes = [];
-  const simulate = (jobs, results) => {
-    for (const job of jobs) {
-      const result = resultOf(job, () => 100 * job.plan.replicas);
-      results.set(job.index, result);
-      if (!job.plan.scenario && job.run.seed === 5) sizes.push(job.plan.replicas);
-    }
-    return Promise.resolve(true);
-  };
-  const { rows } = await rank(await plansOf(flags, [3, 5], choice, "."), ["log"], "best", simulate, { choice });
-  expect(rows.at(-1)).toMatchObject({ placement: { length: 5 }, target: "missed" });
-  expect(new Set(sizes)).toEqual(new Set([3]));
-});
+test(
+  "a row that has missed the target gets more seeds only if it is the best of its protocol",
+  simulation,
+  async () => {
+    const flags = flagsOf({ topology: "epaxos5-aws-2020", protocol: ["epaxos"], threshold: ["response.mean<150ms"] });
+    const choice = siteChoiceOf(flags);
+    const sizes = [];
+    const simulate = (jobs, results) => {
+      for (const job of jobs) {
+        const result = resultOf(job, () => 100 * job.plan.replicas);
+        results.set(job.index, result);
+        if (!job.plan.scenario && job.run.seed === 5) sizes.push(job.plan.replicas);
+      }
+      return Promise.resolve(true);
+    };
+    const { rows } = await rank(await plansOf(flags, [3, 5], choice, "."), ["log"], "best", simulate, { choice });
+    expect(rows.at(-1)).toMatchObject({ placement: { length: 5 }, target: "missed" });
+    expect(new Set(sizes)).toEqual(new Set([3]));
+  },
+);
 
 test("the closed forms break a tie before the names do", () => {
   const tie = { target: "met", targetAfterLoss: "met", miss: 0, score: 1, afterLoss: 2, failures: 1, mean: 1 } as const;

@@ -154,12 +154,18 @@ const checkAdvice = ([first, second]: string[], lines: Record<string, string>[],
   );
 };
 
-test("advice for faster writes names a protocol that tolerates more failures, and is almost as fast", async () => {
-  const sites = "us-east-1,us-west-2,eu-west-1,ap-northeast-1,sa-east-1";
-  const plan = await planFor({ sites, protocol: ["craq", "atlas", "epaxos"], set: ["reads=0.9"] });
-  const text = rankSummary([plan], await byClosedForm(plan), 200).text.replaceAll(/\s+/g, " ");
-  expect(text).toMatch(/For faster writes.*choose atlas.*tolerating 1 failure.*To tolerate 2 failures.*choose epaxos/);
-});
+test(
+  "advice for faster writes names a protocol that tolerates more failures, and is almost as fast",
+  simulation,
+  async () => {
+    const sites = "us-east-1,us-west-2,eu-west-1,ap-northeast-1,sa-east-1";
+    const plan = await planFor({ sites, protocol: ["craq", "atlas", "epaxos"], set: ["reads=0.9"] });
+    const text = rankSummary([plan], await byClosedForm(plan), 200).text.replaceAll(/\s+/g, " ");
+    expect(text).toMatch(
+      /For faster writes.*choose atlas.*tolerating 1 failure.*To tolerate 2 failures.*choose epaxos/,
+    );
+  },
+);
 
 sampled(test, [40, 200])("the table and the advice are true of %i random matrices", simulation, async (numRuns) => {
   const plans = await Promise.all(
@@ -195,7 +201,7 @@ sampled(test, [40, 200])("the table and the advice are true of %i random matrice
   );
 });
 
-test("three regions with reads fit in 80 columns, and CRAQ's slow writes show", async () => {
+test("three regions with reads fit in 80 columns, and CRAQ's slow writes show", simulation, async () => {
   const plan = await planFor({ sites: regions, set: ["reads=0.9"] });
   const ranking = await rank(
     [plan],
@@ -217,7 +223,7 @@ test("three regions with reads fit in 80 columns, and CRAQ's slow writes show", 
   expect(text).toContain("\nraft +2: multipaxos, omnipaxos, raft\n");
 });
 
-test("the header names options that are not at their defaults", async () => {
+test("the header names options that are not at their defaults", simulation, async () => {
   const plan = await planFor({ protocol: ["atlas", "raft"], topology: "even-20ms", set: ["think=5", "preVote=false"] });
   const estimated = { ...plan, typed: { ...plan.typed, set: [] } };
   const simulate = scaled(await byClosedForm(estimated, ["log"]), () => 1);

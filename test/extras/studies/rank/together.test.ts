@@ -11,6 +11,7 @@ import { rankSummary } from "../../../../src/extras/studies/rank/summary.ts";
 import { together, withSamples } from "../../../../src/extras/studies/rank/together.ts";
 import { run } from "../../../report/fixture.ts";
 import { flagsOf } from "../../../support/flags.ts";
+import { simulation } from "../../../support/kinds.ts";
 
 const template = run(0);
 
@@ -64,7 +65,7 @@ test.each([
   [[12, 12, 12, 12, 8], "open", 300],
   [[14, 14, 14, 14, 14], "missed", 300],
   [[0, 0, 20, 0, 0], "missed", 300],
-])("with %j slow requests of a thousand, a bound on the p99 is %s, at %i ms", async (slow, verdict, ms) => {
+])("with %j slow requests of a thousand, a bound on the p99 is %s, at %i ms", simulation, async (slow, verdict, ms) => {
   const figures = [{ measured: expect.closeTo(ms, 0) }];
   const { rows, jobs } = await ranked(target, ({ nth }) => withSlow(slow[nth]));
   expect(rows).toMatchObject([{ target: verdict, thresholds: figures, worstLoss: { target: verdict } }]);
@@ -76,7 +77,7 @@ test.each([
 test.each([
   [12, "atlas"],
   [30, "epaxos"],
-])("if one seed of Atlas has %i slow requests of a thousand, the advice is %s", async (slow, advised) => {
+])("if one seed of Atlas has %i slow requests of a thousand, the advice is %s", simulation, async (slow, advised) => {
   const { rows, advice } = await ranked({ protocol: ["atlas", "epaxos"] }, ({ protocol, nth, lost }) =>
     protocol === "epaxos" ? withSlow(0, 120) : withSlow(nth === 2 && !lost ? slow : 2),
   );
@@ -112,13 +113,13 @@ const goingOn = async (countsOf) => {
 // A loss costs what the closed form expects, so the two protocols stay in one line.
 const alike = ({ lost }) => withSlow(0, lost ? 136 : 100);
 
-test("only the runs that can change the advice go on while the target is in doubt", async () => {
+test("only the runs that can change the advice go on while the target is in doubt", simulation, async () => {
   expect(await goingOn(alike)).toEqual({ atlas: 15 });
   const missed = (job) => (job.protocol === "atlas" && job.lost === "us-east-1" ? withSlow(50) : alike(job));
   expect(await goingOn(missed)).toEqual({ atlas: 3, epaxos: 15 });
 });
 
-test("a protocol's best choice gets all seeds although its first leaves the target open", async () => {
+test("a protocol's best choice gets all seeds although its first leaves the target open", simulation, async () => {
   const { rows, jobs } = await ranked(
     { protocol: ["epaxos", "raft"], threshold: ["worstSite.response.p99<299ms"] },
     ({ protocol, plan }) =>
@@ -138,7 +139,7 @@ test("of the losses that miss the target alike, the advice names the worst", asy
 const usualFor = async (bound) =>
   (await ranked({ threshold: [bound] }, () => ({ 100: 2000 }))).jobs[0].plan.doubt.usual;
 
-test("a bound on a metric without a sampling error gets the most samples from the start", async () => {
+test("a bound on a metric without a sampling error gets the most samples from the start", simulation, async () => {
   expect((await usualFor("response.max<1s")) / (await usualFor("response.p99<1s"))).toBeCloseTo(3, 2);
 });
 

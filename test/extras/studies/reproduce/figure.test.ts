@@ -54,31 +54,35 @@ const marksOf = (figure: ReproducedFigure) =>
   ).vconcat.flatMap(({ data }) => data.values);
 
 describe("a published figure with ours beside it", () => {
-  test("the paper's value with its error, the closed form, and ours: apart where it is beyond tolerance", async () => {
-    const figure = figureOf(
-      point({ ours: 101, theory: 99, agrees: true }),
-      point({ series: "B", ours: 150, agrees: false }),
-      point({ series: "C", range: [7, 70], agrees: false }),
-    );
-    expect(marksOf(figure).map(({ who, value, low, high }) => [who, value, low, high])).toEqual([
-      ["closed form", 99, 99, 99],
-      ["ours", 101, 101, 101],
-      ["paper", 100, 95, 105],
-      ["ours, beyond tolerance", 150, 150, 150],
-      ["paper", 100, 95, 105],
-      ["ours, beyond tolerance", 7, 7, 70],
-      ["ours, beyond tolerance", 70, 7, 70],
-      ["paper", 100, 95, 105],
-    ]);
-    const svg = await toSvg(reproductionFigure(figure)!.spec);
-    for (const text of [
-      "A figure — simulated (virtual time)",
-      "1 assumption about the paper",
-      "ours, beyond tolerance",
-      "latency, ms",
-    ])
-      expect(svg).toContain(text);
-  });
+  test(
+    "the paper's value with its error, the closed form, and ours: apart where it is beyond tolerance",
+    simulation,
+    async () => {
+      const figure = figureOf(
+        point({ ours: 101, theory: 99, agrees: true }),
+        point({ series: "B", ours: 150, agrees: false }),
+        point({ series: "C", range: [7, 70], agrees: false }),
+      );
+      expect(marksOf(figure).map(({ who, value, low, high }) => [who, value, low, high])).toEqual([
+        ["closed form", 99, 99, 99],
+        ["ours", 101, 101, 101],
+        ["paper", 100, 95, 105],
+        ["ours, beyond tolerance", 150, 150, 150],
+        ["paper", 100, 95, 105],
+        ["ours, beyond tolerance", 7, 7, 70],
+        ["ours, beyond tolerance", 70, 7, 70],
+        ["paper", 100, 95, 105],
+      ]);
+      const svg = await toSvg(reproductionFigure(figure)!.spec);
+      for (const text of [
+        "A figure — simulated (virtual time)",
+        "1 assumption about the paper",
+        "ours, beyond tolerance",
+        "latency, ms",
+      ])
+        expect(svg).toContain(text);
+    },
+  );
 
   test("a bound of the paper's has a mark of its own", () => {
     const marks = marksOf(figureOf(point({ ours: 3, atMost: true, agrees: true }), point({ ours: 3, atLeast: true })));

@@ -33,7 +33,7 @@ describe("every published figure", () => {
     expect(publishedIds().filter((id) => !page.includes(`\`${id}\``))).toEqual([]);
   });
 
-  it("calls no built-in protocol unimplemented", () => {
+  it("calls no built-in protocol unimplemented", simulation, () => {
     const clauses = publishedIds().flatMap((id) => loadPublished(id).differs.flatMap((text) => text.split(/;|, and /)));
     const words = clauses.filter((text) => text.includes("not implemented")).flatMap((text) => text.split(/\W+/));
     expect(words).toContain("Zab");
@@ -65,7 +65,7 @@ describe("closed forms, computed before and apart from this code", () => {
     expect([only(Paxos), only(epaxos), only(curp)]).toEqual([[237], [197], [205]]);
   });
 
-  it("SwiftPaxos itself, and Tempo", async () => {
+  it("SwiftPaxos itself, and Tempo", simulation, async () => {
     const { "SwiftPaxos, no conflicts": none, "SwiftPaxos, all conflict": all } = await theories("swiftpaxos-fig7a");
     const { "Tempo f=1": one, "Tempo f=2": two } = await theories("tempo-load");
     expect([none, all, one, two].map(only)).toEqual([[168], [200], [140, 140], [172, 172]]);

@@ -43,7 +43,7 @@ test("nothing is delivered before a chunk is full, or it is asked for", () => {
   expect(chunks).toHaveLength(1);
 });
 
-test("equal histories over many chunks and keys are clean, whatever numbers the keys have", () => {
+test("equal histories over many chunks and keys are clean, whatever numbers the keys have", simulation, () => {
   const { logs, cells, ledger, chunks } = connect(2);
   const entries = Array.from({ length: 20_000 }, (_, i) => ({
     key: `k${i % 300}`,

@@ -5,6 +5,7 @@ import { phase } from "../../../../src/hosts/runtime/node/phase.ts";
 import { Shaping, shapingLimit } from "../../../../src/hosts/runtime/node/shaping.ts";
 import { FrameQueue, headerBytes } from "../../../../src/hosts/transport/frames.ts";
 import { settingsWith } from "../fixtures/settings.ts";
+import { simulation } from "../../../support/kinds.ts";
 
 const topology: Topology = {
   name: "skewed",
@@ -69,7 +70,7 @@ describe("a node's shaping", () => {
     expect(shaping.report()).toMatchObject({ transmitting: [0, 1000 + headerBytes, 0] });
   });
 
-  test("gives up a link that holds too much", () => {
+  test("gives up a link that holds too much", simulation, () => {
     const shaping = new Shaping(0, settingsWith({ topology }));
     const out = new FrameQueue();
     const lost: string[] = [];

@@ -6,11 +6,12 @@ import { readCluster } from "../../../../src/bench/plan/cluster/cluster-file.ts"
 import { loadProtocol } from "../../../../src/hosts/plugins/modules.ts";
 import { fingerprintOf } from "../../../../src/hosts/runtime/processes/config.ts";
 import { journalOwner } from "../../../../src/hosts/runtime/processes/journal-owner.ts";
+import { simulation } from "../../../support/kinds.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-owner-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-test("a journal of 0.2.0 is recognised for a protocol by path that has got options since", async () => {
+test("a journal of 0.2.0 is recognised for a protocol by path that has got options since", simulation, async () => {
   const raft = new URL("../../../../protocols/raft/index.ts", import.meta.url).href;
   writeFileSync(
     join(folder, "mine.ts"),

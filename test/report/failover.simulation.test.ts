@@ -1,3 +1,4 @@
+// @module-tag simulation
 import { beforeAll, expect, test } from "vitest";
 import type { RunFlags } from "../../src/bench/plan/state/flags.ts";
 import { planOf } from "../../src/bench/plan/plan.ts";
@@ -15,7 +16,6 @@ import { sweepSummary } from "../../src/report/terminal/sweep-summary.ts";
 import { flagsOf } from "../support/flags.ts";
 import { simulatedResults } from "../support/simulated-result.ts";
 import { decidedBy, resultOf, sectionsOf, sourceOf, verdictsIn } from "./fixture.ts";
-import { simulation } from "../support/kinds.ts";
 
 const crash = { topology: "epaxos5-aws-2020", scenario: "leader-crash", clients: "1", warmup: "2s", duration: "6s" };
 const planned = (flags: Partial<RunFlags>) => planOf(flagsOf({ ...crash, ...flags }), ".");
@@ -50,7 +50,7 @@ test.each([{ warmup: "0s" }, { scenario: undefined }, { scenario: "leader-transf
   },
 );
 
-test("an automatic warm-up is extended likewise, and can be replayed", simulation, async () => {
+test("an automatic warm-up is extended likewise, and can be replayed", async () => {
   const flags = { protocol: ["omnipaxos"], duration: "4s" };
   const [first, second] = await simulated({ ...flags, warmup: "auto", repeat: "2" });
   expect(second.warmupMs - first.warmupMs).toBe(omni[1].extraWarmupMs);
@@ -159,17 +159,17 @@ test.each<[Fault, number[], Partial<RunFlags>?]>([
 const ofPlan = (plan: string, typed: Partial<RunFlags>, ...vary: string[]) =>
   planSweep({ flags: flagsOf(typed), typed: new Set(Object.keys(typed)), vary, plan }, ".");
 
-test("partial-connectivity gives all protocols the same time to detect a failure", simulation, async () => {
+test("partial-connectivity gives all protocols the same time to detect a failure", async () => {
   for (const { plan } of (await ofPlan("partial-connectivity", {})).points)
     for (const { failureDetection } of plan.protocols) expect(failureDetection.silenceMs[0]).toBe(1000);
 });
 
-test("the plan failover silences a follower as well as the leader", simulation, async () => {
+test("the plan failover silences a follower as well as the leader", async () => {
   const { points } = await ofPlan("failover", { conflict: "0" });
   expect(points.map(({ plan }) => plan.scenario.steps[0].fault.replica)).toEqual(["leader", "follower"]);
 });
 
-test("the plan failover gives all protocols the same time to detect a failure", simulation, async () => {
+test("the plan failover gives all protocols the same time to detect a failure", async () => {
   for (const { plan } of (await ofPlan("failover", { protocol: ["all"] })).points) {
     expect(plan.scenario.steps.map(({ fault }) => fault.type)).not.toContain("crash");
     for (const { failureDetection, options } of plan.protocols) {
@@ -180,29 +180,24 @@ test("the plan failover gives all protocols the same time to detect a failure", 
 });
 
 // Otherwise the length of the run decides who wins. sweep/winners looks for other causes, and is wide.
-test(
-  "the faults of failover are equally long, and those of slow-replica begin with the warm-up",
-  simulation,
-  async () => {
-    const [failover, slow] = [await ofPlan("failover", {}), await ofPlan("slow-replica", {})];
-    const times = failover.points.map(({ plan }) => plan.scenario.steps.map(({ at }) => at).join());
-    expect(new Set(times).size).toBe(1);
-    expect(new Set(slow.points.flatMap(({ plan }) => plan.scenario.steps.map(({ inWarmup }) => inWarmup)))).toEqual(
-      new Set([true]),
-    );
-  },
-);
+test("the faults of failover are equally long, and those of slow-replica begin with the warm-up", async () => {
+  const [failover, slow] = [await ofPlan("failover", {}), await ofPlan("slow-replica", {})];
+  const times = failover.points.map(({ plan }) => plan.scenario.steps.map(({ at }) => at).join());
+  expect(new Set(times).size).toBe(1);
+  expect(new Set(slow.points.flatMap(({ plan }) => plan.scenario.steps.map(({ inWarmup }) => inWarmup)))).toEqual(
+    new Set([true]),
+  );
+});
 
 test.each(["failover", "slow-replica", "client-saturation"])(
   "%s takes other protocols, but no workload that lacks its conflict rate",
-  simulation,
   async (name) => {
     expect((await ofPlan(name, { protocol: ["tempo"] })).axes).toHaveLength(2);
     await expect(ofPlan(name, { protocol: ["tempo"], workload: "lin-kv" })).rejects.toThrow("varies conflict");
   },
 );
 
-test("the wait depends on neither the arrival rate nor the clients' timeout", simulation, async () => {
+test("the wait depends on neither the arrival rate nor the clients' timeout", async () => {
   const typed = { protocol: ["omnipaxos"], scenario: "leader-isolated", conflict: "0", repeat: "1", duration: "6s" };
   const { points } = await ofPlan("failover", typed, "rate=30,300", "requestTimeout=2000,9000");
   const waits = [];
@@ -219,7 +214,7 @@ test.each(["2s", "auto:2s"])("a step at warmup precedes all that is measured aft
 const starved = async (flags: Partial<RunFlags>) =>
   (await simulated({ duration: "3s", ...flags }))[0].warnings.find(({ rule }) => rule === "starved")?.detail;
 
-test("a slow follower starves its own site alone, and distance starves none", simulation, async () => {
+test("a slow follower starves its own site alone, and distance starves none", async () => {
   const slow = { protocol: ["epaxos"], conflict: "0", topology: "even-20ms", scenario: "follower-slow" };
   const detail = await starved(slow);
   // It names the starved site and the busiest one.
@@ -228,7 +223,7 @@ test("a slow follower starves its own site alone, and distance starves none", si
   expect(await starved({ scenario: undefined, "read-by": "lease", set: ["reads=0.99"] })).toBeUndefined();
 });
 
-test("sites that a protocol stopped serving get no second warning", simulation, async () => {
+test("sites that a protocol stopped serving get no second warning", async () => {
   const cut = { protocol: ["epaxos"], topology: "even-20ms", replicas: "5", scenario: "quorum-loss", duration: "15s" };
   const [run] = await simulated({ ...cut, conflict: "0.3", set: ["ask=own"] });
   expect(starvation(run)).not.toBeNull();

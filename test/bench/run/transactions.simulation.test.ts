@@ -1,4 +1,5 @@
 /** Commits, aborts and retries in the results of simulated runs, and in everything that shows or reads them. */
+// @module-tag simulation
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,3 +1,4 @@
+// @module-tag simulation
 import { beforeAll, describe, expect, it } from "vitest";
 import {
   planReproduction,
@@ -9,7 +10,6 @@ import { loadPublished } from "../../../../src/extras/studies/reproduce/publishe
 import { reproductionOf, type ReproducedPoint } from "../../../../src/extras/studies/reproduce/reproduction.ts";
 import type { Found } from "../../../../src/extras/studies/reproduce/execute.ts";
 import { run } from "../../../report/fixture.ts";
-import { simulation } from "../../../support/kinds.ts";
 
 let elections: PlannedReproduction;
 let throughput: PlannedReproduction;
@@ -85,7 +85,7 @@ describe("a value of ours beside the paper's", () => {
     expect(all.map(({ ours, agrees }) => [ours, agrees])).toEqual(all.map(() => [null, null]));
   });
 
-  it("a change of members: a range over what the paper does not print, within a bound or not", simulation, async () => {
+  it("a change of members: a range over what the paper does not print, within a bound or not", async () => {
     const cost = { before: [], after: [], fromMs: 0, toMs: 1, carriedOut: true, sent: [], longestStallMs: 45_000 };
     const faults = { injected: {}, excluded: {}, events: [], recoveredAfterMs: null };
     const found = (reducedMs: number): Found => ({

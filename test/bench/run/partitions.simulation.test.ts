@@ -1,4 +1,5 @@
 /** The results of simulated runs with partitions, and how they scale with the number of groups. */
+// @module-tag simulation
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -16,7 +17,6 @@ import { compareResults } from "../../../src/bench/analysis/comparison.ts";
 import { csvOf } from "../../../src/bench/result/result-csv.ts";
 import { flagsOf } from "../../support/flags.ts";
 import { simulatedResult } from "../../support/simulated-result.ts";
-import { simulation } from "../../support/kinds.ts";
 import { raftAndEPaxos, sampled } from "../../support/wide.ts";
 import { expectUsageError } from "../../support/refusal.ts";
 
@@ -81,7 +81,7 @@ describe("a result", async () => {
     expect(figures.map(({ length }) => length)).toEqual([0, 2]);
   });
 
-  test("shows where a range has moved", simulation, async () => {
+  test("shows where a range has moved", async () => {
     const scenario = fileOf("move.json", { name: "move", steps: [{ at: "100ms", move: { range: 1, to: 0 } }] });
     const moved = await run({ partitions: "2", scenario });
     expect(moved.partitions.map(({ ranges }) => ranges)).toEqual([[0, 1], []]);
@@ -122,18 +122,18 @@ const perGroup = async (groups) => {
 };
 
 describe("with CPU costs and nodes of their own", () => {
-  sampled(test, ["raft", "epaxos", "multipaxos"], raftAndEPaxos)(
-    "four groups of %s give 3.5 times the throughput of one",
-    simulation,
-    async (name) => {
-      const flags = { ...saturated, protocol: [name], clients: "32" };
-      const [one, four] = [await run({ ...flags, partitions: "1" }), await run({ ...flags, partitions: "4" })];
-      expect(four.throughputOpsPerSec / one.throughputOpsPerSec).toBeGreaterThan(3.5);
-      expect(four.limit.detail).toMatch(/^replica \d of partition \d used/);
-    },
-  );
+  sampled(
+    test,
+    ["raft", "epaxos", "multipaxos"],
+    raftAndEPaxos,
+  )("four groups of %s give 3.5 times the throughput of one", async (name) => {
+    const flags = { ...saturated, protocol: [name], clients: "32" };
+    const [one, four] = [await run({ ...flags, partitions: "1" }), await run({ ...flags, partitions: "4" })];
+    expect(four.throughputOpsPerSec / one.throughputOpsPerSec).toBeGreaterThan(3.5);
+    expect(four.limit.detail).toMatch(/^replica \d of partition \d used/);
+  });
 
-  test("work and routes grow linearly with groups and load", simulation, async () => {
+  test("work and routes grow linearly with groups and load", async () => {
     const [few, many] = [await perGroup(4), await perGroup(64)];
     for (const [index, count] of few.entries()) expect(Math.abs(many[index] / count - 1)).toBeLessThan(0.25);
   });

@@ -1,4 +1,5 @@
 /** Faults of partitions and of the manager, in the simulator. */
+// @module-tag simulation
 import { millisecond, second } from "paxbench";
 import { settingsFor } from "paxbench/testing";
 import { describe, expect, test } from "vitest";
@@ -9,7 +10,6 @@ import { RecordedHistory } from "../../../src/check/recorded-history.ts";
 import { faultsOf } from "../../../src/bench/result/faults.ts";
 import { livenessOf } from "../../../src/bench/analysis/liveness.ts";
 import { simulate } from "../../../src/hosts/sim/simulation.ts";
-import { simulation } from "../../support/kinds.ts";
 import { sampled } from "../../support/wide.ts";
 
 /** The keys k0 to k5 lie in three ranges. */
@@ -64,7 +64,7 @@ const usual = run([], { workload: ownRanges }).served;
 describe("with a minority of each group dead", () => {
   const scopes = [{ partition: 0 }, { partition: 1 }, { partition: 2 }, manager];
 
-  test.each(["leader", "follower"])("clients join and ranges move without each %s", simulation, (replica) => {
+  test.each(["leader", "follower"])("clients join and ranges move without each %s", (replica) => {
     // Clients start after these crashes, so they get their first map from what is left of the manager.
     const outcome = run([...scopes.flatMap((scope) => crash(0, scope, replica)), move(4, 1, 0)]);
     expect(outcome).toMatchObject({ ...allHeld, owners: [0, 0, 2] });
@@ -136,28 +136,24 @@ test("a manager that is cut off from the partitions moves a range only after the
   expect(electedByGroup[3].filter(({ at }) => at > second)).toEqual([]);
 });
 
-test.each([true, false])(
-  "transfers, snapshots and changes of members concern one group, with spread %s",
-  simulation,
-  (spread) => {
-    const steps = [
-      step(1, "transfer", { replica: 2, ...manager }),
-      step(1, "snapshot", { replica: 0, partition: 2 }),
-      step(2, "remove", { replica: 2, partition: 1 }),
-      move(3, 0, 1),
-    ];
-    const outcome = run(steps, { partitioning: { ...partitioning, spread } });
-    expect(outcome).toMatchObject({
-      ...allHeld,
-      maintenance: [
-        { partition: 2, done: true },
-        { manager: true, done: true },
-      ],
-      changes: [{ partition: 1, done: true }],
-    });
-    expect(outcome.executedInMoreGroups.map((counts) => counts[2] === null)).toEqual([true, false, false]);
-  },
-);
+test.each([true, false])("transfers, snapshots and changes of members concern one group, with spread %s", (spread) => {
+  const steps = [
+    step(1, "transfer", { replica: 2, ...manager }),
+    step(1, "snapshot", { replica: 0, partition: 2 }),
+    step(2, "remove", { replica: 2, partition: 1 }),
+    move(3, 0, 1),
+  ];
+  const outcome = run(steps, { partitioning: { ...partitioning, spread } });
+  expect(outcome).toMatchObject({
+    ...allHeld,
+    maintenance: [
+      { partition: 2, done: true },
+      { manager: true, done: true },
+    ],
+    changes: [{ partition: 1, done: true }],
+  });
+  expect(outcome.executedInMoreGroups.map((counts) => counts[2] === null)).toEqual([true, false, false]);
+});
 
 describe("a move under load survives a crash at any step", () => {
   const settings = { duration: 4 * second, clientsPerSite: 2, partitioning: { ...partitioning, partBytes: 64 } };
@@ -181,7 +177,7 @@ describe("a move under load survives a crash at any step", () => {
     ["the target's leader", (at) => crash(at, { partition: 0 }, "leader")],
     ["the node that moves it", (at) => crash(at, manager, 0)],
     ["everything", (at) => [...crash(at, { unsynced: "lost" }, "all"), step(at + 0.2, "restart", { replica: "all" })]],
-  ])("of %s", simulation, (_, stepsAt) => {
+  ])("of %s", (_, stepsAt) => {
     sampled(test, [0, 1, 2, 3, 4, 5])("at every sixth moment from number %i on", (first) => {
       for (const at of times.filter((_, index) => index % 6 === first))
         expect(run([requested, ...stepsAt(at)], settings), `at ${at} s`).toMatchObject({
