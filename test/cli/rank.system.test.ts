@@ -36,7 +36,7 @@ test("the site in the middle should lead, and the best row of each protocol is s
 
 test("each kind of read takes what its closed form says", async () => {
   const rows = await ranking(
-    "--topology line.csv@C -p raft,atlas,mencius --set reads=1 --clients 1 --duration 1s --simulate all",
+    "--topology line.csv@C -p raft,atlas,mencius --set reads=1 --clients 1 --set think=5ms --duration 1s --simulate all",
   );
   expect(rows).toHaveLength(3 * 3 + 1 + 2 + 2);
   expect(rows[0]).toMatchObject({ leader: "C", readBy: "lease", theory: { mean: 0 } });

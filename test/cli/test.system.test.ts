@@ -5,10 +5,11 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { suiteOf } from "../../src/extras/testing/cases.ts";
 import { verdictsInThreads } from "../../src/extras/testing/threads.ts";
-import { TurnRunner } from "../../src/extras/testing/verdicts.ts";
+import { TurnRunner, verdictsOf } from "../../src/extras/testing/verdicts.ts";
 import { launcher, runNode } from "../support/command.ts";
 import { hearsay } from "../support/hearsay.ts";
 import { runCommand } from "../support/terminal.ts";
+import { wide } from "../support/wide.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "paxbench-test-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -114,6 +115,16 @@ test("snapshots that no case installs get a remark, unless only some cases run",
   );
   expect(await remarksOf(rare, "--set", "timeout=500")).toHaveLength(1);
   expect(await remarksOf(rare, "--only", "one replica")).toEqual([]);
-  const raft = new URL("../../protocols/raft/index.ts", import.meta.url).href;
-  expect(await remarksOf(written("often", `export { default } from "${raft}";`))).toEqual([]);
 });
+
+const often = written("often", `export { default } from "${import.meta.resolve("../../protocols/raft/index.ts")}";`);
+
+test("snapshots that a case installs get no remark", async () => {
+  const runner = new TurnRunner();
+  const suite = await suiteOf({ protocol: often, options: {}, seeds: 3 }, runner);
+  const turns = suite.turns.filter(({ of }) => of.name.startsWith("random faults"));
+  const verdicts = await Array.fromAsync(verdictsOf(turns, (turn) => runner.run(turn), suite.awaitsInstall));
+  expect([suite.awaitsInstall, verdicts]).toMatchObject([true, [{ failure: null, remarks: [] }]]);
+});
+
+test("nor do they in the whole suite", wide, async () => expect(await remarksOf(often)).toEqual([]));

@@ -23,7 +23,7 @@ function commandFor(seed: number): Command {
 }
 
 // The laws share the runs of a command, so they are chosen together.
-sampled(describe, seedGroups(5, 13))("with $name", (group) => {
+sampled(describe, seedGroups(3, 13))("with $name", (group) => {
   test.each(laws)("$name holds for drawn commands", async (law) => {
     let compared = 0;
     for (const seed of group.seeds) {

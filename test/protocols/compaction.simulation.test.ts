@@ -1,6 +1,6 @@
 /** A replica restored from its compacted journal is the one that was restored from the whole of it. */
 // @module-tag simulation
-import { describe, expect, test } from "vitest";
+import { afterAll, describe, expect, test } from "vitest";
 import { instanceKey } from "paxbench";
 import { parseOptions } from "../../src/sdk/core/option.ts";
 import { caseOf } from "../../src/extras/fuzz/case.ts";
@@ -57,11 +57,15 @@ describe.each(protocols.map((protocol) => ({ name: protocol.name, protocol })))(
     new Map([["registers", String(protocol.registers === true)]]),
   );
 
-  const livesOf = (seed: number): Life[] => {
-    const lives: Life[] = [];
-    runCase({ protocol: observed(protocol, lives), options, workload, workloadOptions }, caseOf(seed));
-    return lives;
-  };
+  // Both tests use the first seeds.
+  const known = new Map<number, Life[]>();
+  afterAll(() => known.clear());
+  const livesOf = (seed: number): Life[] =>
+    known.getOrInsertComputed(seed, () => {
+      const lives: Life[] = [];
+      runCase({ protocol: observed(protocol, lives), options, workload, workloadOptions }, caseOf(seed));
+      return lives;
+    });
 
   sampled(test, seedGroups(4, 12, name === "epaxos" ? [208] : []))(
     "under random faults of $name: every incarnation after the first behaves the same on its compacted journal",

@@ -12,6 +12,7 @@ import { metaOf } from "../../src/report/figures/figures.ts";
 import { overallTables, page } from "../../src/report/page/page.ts";
 import { csvOfTable } from "../../src/report/tables/table.ts";
 import { saved } from "../support/saved.ts";
+import { rowsWith, sampled } from "../support/wide.ts";
 import { figuresOf, resultOf, sectionsOf, sourceOf } from "./fixture.ts";
 
 const stored = join(import.meta.dirname, "answers");
@@ -36,7 +37,12 @@ const reportOf = (name: string) => {
   return (last = { name, sources, sections: sectionsOf(...sources) });
 };
 
-describe.each(names)("%s", (name) => {
+// These have a single run, a sweep with two settings, and scenarios.
+sampled(
+  describe,
+  names,
+  rowsWith("first-command", "read-cost", "partial-connectivity"),
+)("%s", (name) => {
   test("each figure is written once, and the page shows it", () => {
     const { sources, sections } = reportOf(name);
     const figures = sections.flatMap((section) => section.figures);

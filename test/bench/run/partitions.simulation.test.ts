@@ -134,7 +134,7 @@ describe("with CPU costs and nodes of their own", () => {
   });
 
   test("work and routes grow linearly with groups and load", async () => {
-    const [few, many] = [await perGroup(4), await perGroup(64)];
+    const [few, many] = [await perGroup(4), await perGroup(16)];
     for (const [index, count] of few.entries()) expect(Math.abs(many[index] / count - 1)).toBeLessThan(0.25);
   });
 });

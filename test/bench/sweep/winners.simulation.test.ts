@@ -11,7 +11,7 @@ import { contenders, isAhead, isBetter } from "../../../src/report/findings/rank
 import { outageMeasureOf } from "../../../src/report/series/measures.ts";
 import { flagsOf } from "../../support/flags.ts";
 import { simulatedResults } from "../../support/simulated-result.ts";
-import { wide } from "../../support/wide.ts";
+import { sampled, wide } from "../../support/wide.ts";
 
 /** With `PAXBENCH_ALL_POINTS=1`, each plan runs whole. */
 const isWhole = process.env["PAXBENCH_ALL_POINTS"] === "1";
@@ -96,9 +96,9 @@ test("a winner does turn into a loser if slow-replica measures the onset", { ...
   expect(found).toContainEqual(expect.stringMatching(/^raft beats epaxos in worst-site-p99/));
 });
 
-test.each([
-  ["epaxos5-aws-2020", "5"],
+sampled(test, [
   ["even-20ms", "3"],
+  ["epaxos5-aws-2020", "5"],
 ])("on one hot key, no seed contradicts the verdict of another in %s", { timeout }, async (topology, replicas) => {
   const protocol = ["atlas", "epaxos", "tempo", "raft"];
   const pairs = [];

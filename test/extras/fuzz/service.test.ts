@@ -17,7 +17,7 @@ import { call, serviceKey } from "../../../src/cluster/machines/service/calls.ts
 import { ServiceState } from "../../../src/cluster/machines/service/state.ts";
 import { listPlugins, loadProtocol, loadWorkload, resolvePlugin } from "../../../src/hosts/plugins/modules.ts";
 import { Coverage } from "../../../src/hosts/sim/coverage.ts";
-import { seeds } from "../../support/seeds.ts";
+import { seedGroups } from "../../support/seeds.ts";
 import { simulation } from "../../support/kinds.ts";
 import { raftAndEPaxos, sampled } from "../../support/wide.ts";
 
@@ -44,13 +44,14 @@ test("some seeds have the service, and it changes none of their other draws", as
   expect(timedCaseOf(abd, 1, { service: true }).service).toBeUndefined();
 });
 
-sampled(test, listPlugins("protocol"), raftAndEPaxos)("the service passes on %s", simulation, async (name) => {
-  const subject = await subjectOf(name);
-  const { protocol, options } = subject;
-  const limits = limitsFor(protocol, options);
-  for (const seed of seeds(5))
-    for (const mode of modes)
-      expect(runSeed(subject, seed, { ...limits, mode, service: true }).findings, `${mode} ${seed}`).toEqual([]);
+sampled(describe, listPlugins("protocol"), raftAndEPaxos)("the service passes on %s", simulation, (name) => {
+  sampled(test, seedGroups(3, 5))("with $name", async (group) => {
+    const subject = await subjectOf(name);
+    const limits = limitsFor(subject.protocol, subject.options);
+    for (const seed of group.seeds)
+      for (const mode of modes)
+        expect(runSeed(subject, seed, { ...limits, mode, service: true }).findings, `${mode} ${seed}`).toEqual([]);
+  });
 });
 
 test.each(modes)("a stored case of the mode %s replays its calls of the service", simulation, async (mode) => {

@@ -31,7 +31,8 @@ interface Probe {
 }
 
 const plan = (flags: Partial<RunFlags>) => planOf(flagsOf(flags), ".");
-const sweep = (...vary: string[]) => planSweep({ flags: flagsOf(), typed: new Set(), vary }, ".");
+const sweep = (flags: Partial<RunFlags>, ...vary: string[]) =>
+  planSweep({ flags: flagsOf(flags), typed: new Set(Object.keys(flags)), vary }, ".");
 const scenario = (path: string) => loadScenario(path, ["A", "B", "C"]);
 const costs = (calibration: string) => loadCosts(saved(`name: x\nsource: x\ncosts: {}\ncalibration: ${calibration}`));
 const trace = (key: string, value: string) =>
@@ -140,11 +141,8 @@ const probes: Record<keyof typeof inputLimits, Probe> = {
   runs: {
     attempts: [
       (size) => loadPlan(saved(`name: x\nvary: { seed: 1..${size} }`)),
-      // Planning so many points takes seconds, so the first one is invalid. It is reached only within the limit.
-      (size) =>
-        sweep(`seed=1..${Math.ceil(size / 2)}`, "clients=0,1").catch((error: Error) => {
-          if (!error.message.startsWith("point seed=1 clients=0: ")) throw error;
-        }),
+      // Planning so many points would take seconds, so each stands for 100 runs.
+      (size) => sweep({ repeat: "100" }, `clients=1..${Math.ceil(size / 200)}`, "conflict=0,1"),
     ],
   },
   repeats: { attempts: [(size) => plan({ repeat: String(size) })] },

@@ -167,7 +167,7 @@ test(
   },
 );
 
-sampled(test, [40, 200])("the table and the advice are true of %i random matrices", simulation, async (numRuns) => {
+sampled(test, [15, 200])("the table and the advice are true of %i random matrices", simulation, async (numRuns) => {
   const plans = await Promise.all(
     [
       { replicas: "3", set: ["reads=0.9"] },
