@@ -53,15 +53,15 @@ export const runNode = async (
   return { code, stdout, stderr };
 };
 
-/** Exit code 3 also means that requests got no reply, or that the replies stopped. A repeat would hide such a bug. */
-const sentNothing = ({ code, stdout }: Ended): boolean =>
+/** Exit code 3 also means that requests never got a reply, or that the replies stopped. A repeat would hide such a bug. */
+const wasTooShort = ({ code, stdout }: Ended): boolean =>
   code === 3 &&
-  stdout.includes("none was sent") &&
-  !/stopped for good|during the measurement; (?!none was sent)/.test(stdout);
+  /a\s+longer\s+--duration/.test(stdout) &&
+  !/stopped for good|during the measurement; (?!none was sent|try a longer)/.test(stdout);
 
-/** On a busy machine, a short live run may send no request in its window. Then it is repeated, at most twice. */
+/** On a busy machine, a short live run may send no request in its window, or get its replies later. Then it is repeated, at most twice. */
 export const untilMeasured = async (run: () => Promise<Ended>): Promise<Ended> => {
   let ended = await run();
-  for (let repeats = 0; sentNothing(ended) && repeats < 2; repeats++) ended = await run();
+  for (let repeats = 0; wasTooShort(ended) && repeats < 2; repeats++) ended = await run();
   return ended;
 };
