@@ -14,10 +14,8 @@ const workerOptions = [
 
 export const longRunOptions = [...workerOptions, "--invocation-count-for-turbofan=30000"];
 
-export const quickOptions = [...workerOptions, ...(process.env.X ?? "--max-opt=2").split(" ")];
+/** Most quick tests are over before the last of V8's compilers has paid for itself. */
+export const quickOptions = [...workerOptions, "--max-opt=2"];
 
-/**
- * Other workers and shared terminals get these, because most of their tests are over before the last of V8's compilers
- * has paid for itself. A command in a process of its own runs as a user's does.
- */
+/** The workers of system tests and their shared terminals get these. A command in a process of its own runs as a user's does. */
 export const shortRunOptions = [...bufferOptions, "--max-opt=2"];
