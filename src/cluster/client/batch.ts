@@ -178,10 +178,8 @@ const continueLoops = ({ host, now, count, clients, recorder, next }: Answered):
 };
 
 const draw = (drawn: Drawn, client: Client, due: Micros): void => {
-  const operation = client.draw(drawn.now, due);
-  drawn.host.began(operation, client.index);
-  drawn.clients[drawn.count] = client;
-  drawn.operations[drawn.count++] = operation;
+  drawn.operations[drawn.count] = client.draw(drawn.now, due);
+  drawn.clients[drawn.count++] = client;
 };
 
 const replySteps = [findClients, accept, updateSessions, updateRoutes, noteResults, recordLatencies, continueLoops];
@@ -191,6 +189,10 @@ const replySteps = [findClients, accept, updateSessions, updateRoutes, noteResul
 /** A target combines a client's site and the replica that it asks. */
 const [targets, replicaBits, noTarget] = [new Int32Array(maxReplies), 5, -1];
 const senders = new Int32Array(maxReplies);
+
+const noteCalls = ({ host, count, clients, operations }: Drawn): void => {
+  for (let i = 0; i < count; i++) host.began(operations[i]!, clients[i]!.index);
+};
 
 const openRequests = ({ count, clients, operations, requests }: Drawn): void => {
   for (let i = 0; i < count; i++) requests[i] = clients[i]!.openRequest(operations[i]!);
@@ -224,4 +226,4 @@ const sendByTarget = ({ host, now, count, clients, requests }: Drawn): void => {
   }
 };
 
-const sendSteps = [openRequests, chooseReplicas, sendByTarget];
+const sendSteps = [noteCalls, openRequests, chooseReplicas, sendByTarget];
