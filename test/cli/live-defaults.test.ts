@@ -7,6 +7,7 @@ import { isSweep, planRun } from "../../src/cli/run/plan.ts";
 import { unrankedNotice } from "../../src/cli/unranked.ts";
 import { usableMemory } from "../../src/hosts/runtime/coordinator/machine.ts";
 import { saved } from "../support/saved.ts";
+import { simulation } from "../support/kinds.ts";
 
 const flagsWith = (typed) => ({ ...runDefaults, protocol: ["raft,epaxos"], set: [], ...typed });
 const runWith = (typed, isWatched = false) => planRun(flagsWith(typed), new Set(Object.keys(typed)), isWatched);
@@ -81,7 +82,7 @@ test.each([
   [{ scenario: "quorum-loss", repeat: "5" }, null],
   [{ scenario: "quorum-loss", set: ["connections=per-client"] }, "--repeat 5"],
   [{ scenario: "quorum-loss", transport: "sim", repeat: "1" }, null],
-])("a run with %j is told beforehand to use %s", async (typed, flag) => {
+])("a run with %j is told beforehand to use %s", simulation, async (typed, flag) => {
   expect(unrankedNotice(jobsOf(await runWith(typed)))?.replace(/.* use /, "") ?? null).toBe(flag);
 });
 

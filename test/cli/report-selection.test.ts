@@ -3,6 +3,7 @@ import { selected } from "../../src/cli/report-selection.ts";
 import { UsageError } from "../../src/sdk/core/errors.ts";
 import { measuredRuns } from "../../src/report/series/source.ts";
 import { resultOf, run, sectionsOf, sourceOf } from "../report/fixture.ts";
+import { simulation } from "../support/kinds.ts";
 
 const runs = [
   run(0, { protocol: "omnipaxos", title: "Omni-Paxos", toleratedFailures: 2 }),
@@ -45,7 +46,7 @@ test.each([
   ["Atlas, f=10", "Atlas, f=10 (f=1)", "Atlas, f=10 (tolerates 1 failure)"],
   ["Atlas (f=1)", "Atlas (f=1)", "Atlas (f=1)"],
   ["A, tolerates 1 failure", "A, tolerates 1 failure", "A, tolerates 1 failure"],
-])("with the label %s, tables and figures state the lower tolerance once", (text, inTable, inFigure) => {
+])("with the label %s, tables and figures state the lower tolerance once", simulation, (text, inTable, inFigure) => {
   const [{ tables, figures }] = sectionsOf(...selected([source], { label: [`atlas=${text}`, "atlas2=Atlas (f=2)"] }));
   expect(tables[0].rows.map(([name]) => name.text)).toEqual([inTable, "Atlas (f=2)", "Omni-Paxos"]);
   expect(tables[0].notes).toContain("f: failures tolerated, 2 unless stated");

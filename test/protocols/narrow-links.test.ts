@@ -110,25 +110,29 @@ test.each([
   expect(elected[1]).toBe(electedAt);
 });
 
-test("a leader that sends accepts but hears nothing costs Omni-Paxos only the round in which it notices that", () => {
-  const elected: number[] = [];
-  simulateProtocol(
-    omnipaxos,
-    {
-      clientsPerSite: 1,
-      requestTimeout: second / 10,
-      warmup: 0,
-      duration: 6 * second,
-      scenario: scenario(
-        [2, { type: "cut", from: 1, to: 0 }],
-        [2, { type: "cut", from: 2, to: 0 }],
-        [5.5, { type: "heal" }],
-      ),
-    },
-    { led: (now) => void elected.push(now) },
-  );
-  expect(elected.slice(1)).toEqual([3_540_000]);
-});
+test(
+  "a leader that sends accepts but hears nothing costs Omni-Paxos only the round in which it notices that",
+  simulation,
+  () => {
+    const elected: number[] = [];
+    simulateProtocol(
+      omnipaxos,
+      {
+        clientsPerSite: 1,
+        requestTimeout: second / 10,
+        warmup: 0,
+        duration: 6 * second,
+        scenario: scenario(
+          [2, { type: "cut", from: 1, to: 0 }],
+          [2, { type: "cut", from: 2, to: 0 }],
+          [5.5, { type: "heal" }],
+        ),
+      },
+      { led: (now) => void elected.push(now) },
+    );
+    expect(elected.slice(1)).toEqual([3_540_000]);
+  },
+);
 
 const narrow = (replicas: number, mbps: number): TestRun => {
   const even = evenTopology(replicas, 100);

@@ -30,7 +30,7 @@ describe.each([multipaxos, raft, omnipaxos])("$name", (protocol) => {
     expect(recoveredAfter).toBe(null);
   });
 
-  test("a transfer back that comes before the successor is elected happens after it", () => {
+  test("a transfer back that comes before the successor is elected happens after it", simulation, () => {
     const steps = [
       [300, to(3)],
       [305, to(0)],
@@ -69,7 +69,7 @@ describe.each([multipaxos, raft, omnipaxos])("$name", (protocol) => {
     expect(run(protocol, [[300, to(3)]], { topology, clientsPerSite: 10, think: 0 }).leaders).toEqual([0, 3]);
   });
 
-  test("the leader serves again if its successor is cut off", () => {
+  test("the leader serves again if its successor is cut off", simulation, () => {
     const { maintenance, leaders, stallMs } = run(protocol, [
       [200, { type: "isolate", replica: 3 }],
       [300, to(3)],
@@ -79,7 +79,7 @@ describe.each([multipaxos, raft, omnipaxos])("$name", (protocol) => {
     expect(stallMs).toBeLessThan(2000);
   });
 
-  test("a transfer after the leader's crash waits for the next leader", () => {
+  test("a transfer after the leader's crash waits for the next leader", simulation, () => {
     const { maintenance, leaders } = run(protocol, [
       [0, { type: "crash", replica: 0 }],
       [100, to(2)],

@@ -7,6 +7,7 @@ import multipaxos from "../../protocols/multipaxos/index.ts";
 import omnipaxos from "../../protocols/omnipaxos/index.ts";
 import raft from "../../protocols/raft/index.ts";
 import type { AnyProtocol } from "../../src/extras/testing/simulation.ts";
+import { simulation } from "../support/kinds.ts";
 
 type Cluster = ScriptedCluster<{ type: string }, { type: string }, string, unknown>;
 
@@ -90,45 +91,53 @@ describe.each(subjects)("$name", ({ protocol, timer, at }) => {
     for (const count of trimmed(cluster)) expect(count).toBeGreaterThanOrEqual(7);
   });
 
-  test("what is kept for one that is down has a bound: then it gets a snapshot, and the others go on", () => {
-    const cluster = started(protocol, "0.02");
-    commands(cluster, 3);
-    cluster.crash(2);
-    for (const replica of [0, 1]) cluster.link(replica, 2, false);
-    for (let i = 0; i < 8; i++) commands(cluster, 25);
-    expect([cluster.incarnations[0]!.rejected.length, cluster.executed(0).length]).toEqual([0, 203]);
-    for (const count of trimmed(cluster).slice(0, 2)) expect(count).toBeGreaterThan(100);
-    cluster.restart(2);
-    for (const replica of [0, 1]) for (const up of [false, true]) cluster.link(replica, 2, up);
-    cluster.deliverAll();
-    for (let i = 0; i < 3; i++) commands(cluster, 1);
-    expect(cluster.executed(2)).toEqual(cluster.executed(0));
-    expect(cluster.incarnations[2]!.journal.map(({ type }) => type)).toContain("snapshot");
-    cluster.crash(2);
-    cluster.restart(2);
-    expect(cluster.executed(2)).toHaveLength(cluster.executed(0).length);
-  });
+  test(
+    "what is kept for one that is down has a bound: then it gets a snapshot, and the others go on",
+    simulation,
+    () => {
+      const cluster = started(protocol, "0.02");
+      commands(cluster, 3);
+      cluster.crash(2);
+      for (const replica of [0, 1]) cluster.link(replica, 2, false);
+      for (let i = 0; i < 8; i++) commands(cluster, 25);
+      expect([cluster.incarnations[0]!.rejected.length, cluster.executed(0).length]).toEqual([0, 203]);
+      for (const count of trimmed(cluster).slice(0, 2)) expect(count).toBeGreaterThan(100);
+      cluster.restart(2);
+      for (const replica of [0, 1]) for (const up of [false, true]) cluster.link(replica, 2, up);
+      cluster.deliverAll();
+      for (let i = 0; i < 3; i++) commands(cluster, 1);
+      expect(cluster.executed(2)).toEqual(cluster.executed(0));
+      expect(cluster.incarnations[2]!.journal.map(({ type }) => type)).toContain("snapshot");
+      cluster.crash(2);
+      cluster.restart(2);
+      expect(cluster.executed(2)).toHaveLength(cluster.executed(0).length);
+    },
+  );
 
-  test("what all had executed is not kept for one that is down, though the others restart and cannot ask it", () => {
-    const cluster = started(protocol, "0.02");
-    for (let i = 0; i < 8; i++) commands(cluster, 25);
-    for (const replica of [2, 0, 1]) cluster.crash(replica);
-    for (const replica of [0, 1]) cluster.restart(replica);
-    for (const replica of [0, 1]) for (const up of [false, true]) cluster.link(replica, 1 - replica, up);
-    for (const count of trimmed(cluster).slice(0, 2)) expect(count).toBeGreaterThan(150);
-    const before = cluster.executed(0).length;
-    cluster.deliverAll();
-    for (let i = 0; i < 100 && cluster.executed(0).length === before; i++) {
-      cluster.pass(second);
-      for (const replica of [0, 1]) {
-        for (const due of Array.from(cluster.incarnations[replica]!.timers.keys())) cluster.fire(replica, due);
-        cluster.deliverAll();
-        cluster.request(replica, 1); // one of them leads
-        cluster.deliverAll();
+  test(
+    "what all had executed is not kept for one that is down, though the others restart and cannot ask it",
+    simulation,
+    () => {
+      const cluster = started(protocol, "0.02");
+      for (let i = 0; i < 8; i++) commands(cluster, 25);
+      for (const replica of [2, 0, 1]) cluster.crash(replica);
+      for (const replica of [0, 1]) cluster.restart(replica);
+      for (const replica of [0, 1]) for (const up of [false, true]) cluster.link(replica, 1 - replica, up);
+      for (const count of trimmed(cluster).slice(0, 2)) expect(count).toBeGreaterThan(150);
+      const before = cluster.executed(0).length;
+      cluster.deliverAll();
+      for (let i = 0; i < 100 && cluster.executed(0).length === before; i++) {
+        cluster.pass(second);
+        for (const replica of [0, 1]) {
+          for (const due of Array.from(cluster.incarnations[replica]!.timers.keys())) cluster.fire(replica, due);
+          cluster.deliverAll();
+          cluster.request(replica, 1); // one of them leads
+          cluster.deliverAll();
+        }
       }
-    }
-    expect(cluster.executed(0).length).toBeGreaterThan(before);
-  });
+      expect(cluster.executed(0).length).toBeGreaterThan(before);
+    },
+  );
 
   test("a command as large as all that may be kept is trimmed like any other", () => {
     const cluster = started(protocol, "0.02");

@@ -21,9 +21,13 @@ test.each(["raft", "chain"])("%s answers lease reads by index until it has a lea
   expect(await pathsOf(name, { readBy: "lease" })).toEqual(["lease"]);
 });
 
-test.each(["index", "quorum", "local"] as const)("without faults, %s reads keep their path", async (readBy) => {
-  expect(await pathsOf("raft", { readBy })).toEqual([readBy]);
-});
+test.each(["index", "quorum", "local"] as const)(
+  "without faults, %s reads keep their path",
+  simulation,
+  async (readBy) => {
+    expect(await pathsOf("raft", { readBy })).toEqual([readBy]);
+  },
+);
 
 test.each([
   ["atlas", {}],

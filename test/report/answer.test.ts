@@ -182,7 +182,7 @@ describe("what matters most comes first", () => {
   test.each([
     ["only a baseline", [baseline(0)]],
     ["no replies", [silent(0), silent(1)]],
-  ])("a result with %s ranks nothing, and has no ✓", (_, runs) => {
+  ])("a result with %s ranks nothing, and has no ✓", simulation, (_, runs) => {
     for (const result of [resultOf(...runs), decidedBy(undefined, overConflicts(...runs))]) {
       expect(said(result)).toEqual([]);
       // The legend of the table of checks has a ✓ too, but counts nothing.

@@ -205,7 +205,7 @@ describe("unpaired live runs", () => {
     ["of a scenario", { scenario: "leader-crash" }, "--transport sim"],
     ["of a running cluster", { machine: null }, "--repeat 5"],
     ["that a CPU limits despite distances", { sites, latencyMs, limit: { by: "replica", detail: "" } }, "--repeat 5"],
-  ])("single runs %s name no winner", (_, changes, flag) => {
+  ])("single runs %s name no winner", simulation, (_, changes, flag) => {
     const runs = [localRun(0, 1, changes), localRun(1, 3, changes)];
     expect(verdicts(folder(runs))).toEqual([{ doubt: "singleRun" }]);
     const answers = answersOf(resultOf(...runs));
@@ -219,7 +219,7 @@ describe("unpaired live runs", () => {
     expect(summary(runs)).not.toContain(doubtFor("singleRun", runs).verdict);
   });
 
-  test("single runs give no crossing", () => {
+  test("single runs give no crossing", simulation, () => {
     const runs = [0, 0.4].flatMap((conflict, i) =>
       [0, 1].map((one) => localRun(one, one === i ? 3 : 1, { varied: { conflict } })),
     );

@@ -31,7 +31,7 @@ describe.each([
     paths: { fast: 1, slow: 1, fastRate: 0.5, fastRateOfRequests: 0.25 * id },
   }));
 
-  test.each([undefined, ...decidingMetrics.map(({ name }) => name)])("if a plan names %s", (name) => {
+  test.each([undefined, ...decidingMetrics.map(({ name }) => name)])("if a plan names %s", simulation, (name) => {
     const result = decidedBy(name, [a, b]);
     const { of } = answersOf(result)[0].metric.measure;
     const comparison = compareResults([a], [b], true, [result.sweep]);

@@ -117,7 +117,7 @@ describe.each(accidentKinds)("%s", (kind) => {
     expect(sweepSummary(result)).toMatch(new RegExp(`protocol-1 +${name} +${hasNumbers ? "777,777" : "–"}`));
   });
 
-  test("a series' label names the accident of its only run, if that has numbers", () => {
+  test("a series' label names the accident of its only run, if that has numbers", simulation, () => {
     const figures = JSON.stringify(figuresOf(sourceOf(resultOf(live(0), live(1, had(kind))))));
     expect([figures.includes(`Protocol A (${name})`), figures.includes(`Protocol B (${name})`)]).toEqual([
       false,
@@ -125,7 +125,7 @@ describe.each(accidentKinds)("%s", (kind) => {
     ]);
   });
 
-  test("a result without another run still has a report", () => {
+  test("a result without another run still has a report", simulation, () => {
     const only = live(0, had(kind));
     expect(pageOf(sourceOf(resultOf(only)))).toMatch(/notice bad">[^<]*not ranked/);
     expect(figuresOf(sourceOf(resultOf(only))).length > 0).toBe(hasNumbers);
@@ -142,7 +142,7 @@ describe.each(accidentKinds)("%s", (kind) => {
 test.each([
   [[1], [1, 2, 2, 4], 4],
   [[1, 2], [1, 2, 2], 1],
-])("a ramp with accidents in steps %j tries the rates %j", async (broken, rates, rateOpsPerSec) => {
+])("a ramp with accidents in steps %j tries the rates %j", simulation, async (broken, rates, rateOpsPerSec) => {
   const ramp = {
     flags: flagsOf({ costs: "even" }),
     rule: { factor: 10, thresholds: [] },

@@ -4,6 +4,7 @@ import { metricNamed } from "../../../src/bench/result/metric.ts";
 import { throughputMeasure } from "../../../src/report/series/measures.ts";
 import { doubtsAboutKnees } from "../../../src/report/tables/knees.ts";
 import { run } from "../../report/fixture.ts";
+import { simulation } from "../../support/kinds.ts";
 
 const mirrored = { ahead: "behind", behind: "ahead" };
 
@@ -15,7 +16,7 @@ test.each([
     { costs: { offBy: 0.15, micros: { inputs: 1 } }, limit: { by: "replica" } },
     ["level", "costs", "behind"],
   ],
-])("swapping two series mirrors their lead across the margin of %s", (_, conditions, verdicts) => {
+])("swapping two series mirrors their lead across the margin of %s", simulation, (_, conditions, verdicts) => {
   const templates = [0, 1].map((id) => run(id, conditions));
   const sample = (id: number, throughputOpsPerSec: number) =>
     sampleOf(

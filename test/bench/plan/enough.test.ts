@@ -3,6 +3,7 @@ import { askedFor } from "../../../src/bench/plan/migrations/upgrade.ts";
 import { commandOf } from "../../laws/command.ts";
 import { jobsOfCommand } from "../../laws/execute.ts";
 import { saved } from "../../support/saved.ts";
+import { simulation } from "../../support/kinds.ts";
 
 const plansOf = async (text: string) => [
   ...new Set((await jobsOfCommand(commandOf(`paxbench ${text} -p raft`))).map(({ plan }) => plan)),
@@ -63,7 +64,7 @@ test.each([
   ["measure: response.max", "", "", undefined],
   ["measure: commit.p99", "", "", undefined],
   ["measure: fastRate", "", "", undefined],
-])("with %j, %j and %j, longer is an upper bound for %j", async (more, run, typed, doubt) => {
+])("with %j, %j and %j, longer is an upper bound for %j", simulation, async (more, run, typed, doubt) => {
   const [lengthened, usual] = await plansOf(`sweep --plan ${planWith(more, run)} ${typed}`.trim());
   expect([lengthened.duration, lengthened.doubt, usual.doubt]).toEqual([60e6, doubt, undefined]);
 });

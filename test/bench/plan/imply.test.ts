@@ -83,6 +83,7 @@ describe("flags that were not given", () => {
 
   test.each(conflicting.map(([given, subject]) => [shown(given), given, subject] as const))(
     "do not overrule %s",
+    simulation,
     (_, given, subject) => expectUsageError(planned(given), subject),
   );
 

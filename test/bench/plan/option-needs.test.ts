@@ -56,7 +56,7 @@ test.each<[string, Given]>([
   ["pbft.ask=leader", { protocol: ["raft,pbft"], replicas: "4" }],
   ["batch=1", { protocol: [node] }],
   ["jitter=2ms", { protocol: [node, "raft"] }],
-])("%s is refused where it has no effect", (setting, given) =>
+])("%s is refused where it has no effect", simulation, (setting, given) =>
   expectUsageError(planned({ ...given, set: [setting, ...(given.set ?? [])] }), `--set ${setting}`),
 );
 
@@ -95,7 +95,7 @@ test.each<[string[], string[], string | undefined, string[]]>([
   [["transport=sim,inproc"], ["jitter=1ms", "tuning=false"], undefined, ["jitter=1ms", "tuning=false"]],
   [["transport=sim,inproc", "jitter=0,1ms"], [], undefined, ["jitter=0", "jitter=1ms", "", ""]],
   [["costs=none,even"], ["cores=2"], "--transport sim", ["", "cores=2"]],
-])("a sweep over %j with %j implies %s, and replays %j", async (vary, set, chosen, expected) => {
+])("a sweep over %j with %j implies %s, and replays %j", simulation, async (vary, set, chosen, expected) => {
   const { points } = await swept(vary, { set });
   expect(points.map(({ plan }) => plan.typed.chosen)).toEqual(expected.map(() => chosen));
   expect(points.flatMap(({ plan }) => replayed(plan))).toEqual(expected);

@@ -128,7 +128,7 @@ describe("fields", () => {
     [`{"low": ${low}, "high": ${high}}`, "delay=high", /delay could be any of low, high; /],
     ['{"sites": ["A", "B", "C"], "m": [[30, 70], [90], []]}', "delay=m", /delay is missing, and m is not used; /],
     [high.replaceAll(/\d+/g, '{"a": 1, "b": $&}'), "delay=b", /delay is missing, and a, b are not used; /],
-  ])("a refusal names the candidates, and a mapping settles it: %#", async (text, mapping, message) => {
+  ])("a refusal names the candidates, and a mapping settles it: %#", simulation, async (text, mapping, message) => {
     await expect(read(text)).rejects.toThrow(message);
     expect(await read(text, { "topology-fields": mapping })).toBe(triangle);
   });

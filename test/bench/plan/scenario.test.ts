@@ -96,7 +96,7 @@ describe("says what is wrong, and where", () => {
     ["only: leader", /:3:21: steps\.0\.only: allowed: a list of pairs/],
     ["heal: leader", /:3:21: steps\.0\.heal: allowed: all or \[from, to\]$/],
     ["crash: 0, heal: all", /:3:5: steps\.0: a step has exactly one of crash, restart, /],
-  ])("%s", (text, complaint) => {
+  ])("%s", simulation, (text, complaint) => {
     expect(() => load(text)).toThrow(complaint);
   });
 });
@@ -145,6 +145,7 @@ describe("the built-in ones", () => {
 
   test.each(scenarioNames().filter((name) => name !== "none"))(
     "%s loads for its cluster, says what happens, and heals what it breaks",
+    simulation,
     (name) => {
       const { name: own, steps } = loadScenario(
         name,

@@ -71,7 +71,7 @@ test.each([
   ["us-east1,us-west1,us-west2", "fantoch-gcp-20"],
   ["ap-northeast-2,ap-northeast-1,eu-central-2", "aws-33"],
   ["eastus,westeurope,japaneast", "azure-2026"],
-])("without a topology %s are found in %s, also for live runs", async (sites, name) => {
+])("without a topology %s are found in %s, also for live runs", simulation, async (sites, name) => {
   const plan = await planFor({ sites, transport: "inproc" });
   expect(plan.topology).toMatchObject({ name, sites: sites.toLowerCase().split(/[,+]/) });
   expect(replayOf(plan, runsOf(plan)[0]!).replaceAll("'", "")).toContain(` --sites ${sites} `);

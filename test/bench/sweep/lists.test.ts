@@ -57,7 +57,7 @@ test("a list replaces the axis of a plan", async () => {
   expect(axes).toEqual([{ key: "conflict", texts: ["0", "1"] }]);
 });
 
-test("axes are in the order in which they were typed", async () => {
+test("axes are in the order in which they were typed", simulation, async () => {
   const order = ["conflict", "clients", "batch", "replicas"];
   const { axes } = await planned(
     { conflict: "0,1", replicas: "3,5", set: ["batch=1,2"] },
@@ -76,4 +76,4 @@ test.each<[Partial<RunFlags>, string]>([
   [{ topology, sites: "CA,VA,XX" }, "--sites CA,VA,XX"],
   [{ protocol: ["craq"], set: ["order=2,0"] }, "order=2,0"],
   [{ set: ["replicas=3,5"] }, "--set replicas"],
-])("%j is refused", (typed, subject) => expectUsageError(planned(typed), subject));
+])("%j is refused", simulation, (typed, subject) => expectUsageError(planned(typed), subject));

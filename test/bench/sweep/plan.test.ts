@@ -41,7 +41,7 @@ it.each([
   ["clients=1,2", { topology: "lan-100mbps" }, null],
   ["clients=1,2", { transport: "inproc" }, null],
   ["conflict=0,1", {}, null],
-])("a simulated sweep over %s with %o has the warning %s", async (vary, flags, expected) => {
+])("a simulated sweep over %s with %o has the warning %s", simulation, async (vary, flags, expected) => {
   const jobs = sweepJobs(await planned([vary], { protocol: ["raft"], transport: "sim", ...flags }));
   const warning = capacityWarning(jobs);
   expect(warning && `about ${warning.match(/\b(?:clients|rate)\b/)?.[0]}`).toBe(expected);
@@ -252,7 +252,7 @@ it.each([
   [{ rate: "100" }, "think=1"],
   [{ "read-by": "log" }, "staleness=1"],
   [{ workload: "conflict" }, "records=9"],
-])("%j drops a plan's %s, but not a typed one", async (typed, setting) => {
+])("%j drops a plan's %s, but not a typed one", simulation, async (typed, setting) => {
   const run = "protocol: raft, workload: ycsb, read-by: snapshot, set: { think: 1, staleness: 1, records: 9 }";
   const plan = file(`name: p\nrun: { ${run} }\nvary: { clients: [1] }`);
   const { set } = (await planned([], typed, plan)).points[0]!.plan.typed;

@@ -52,7 +52,7 @@ test.each([
   [["epaxos.execution=hold", "split=always"], "merge"],
   [[], "repeat NEW with --set execution=hold"],
   [["execution=hold", "split=never"], "repeat NEW with --set split=always"],
-])("a shard of an earlier version and one with %j: %s", async (set, verdict) => {
+])("a shard of an earlier version and one with %j: %s", simulation, async (set, verdict) => {
   const [old, current] = [older(await shardOf({})), await shardOf({ set })];
   expect(verdictOn(old, current)).toBe(verdict.replace("NEW", "b"));
   expect(verdictOn(current, old)).toBe(verdict.replace("NEW", "a"));

@@ -44,40 +44,40 @@ sampled(
   expect(Buffer.compare(together.copy(), single.copy())).toBe(0);
 });
 
-sampled(
-  test,
-  seeds,
-  (_, index) => index < 50,
-)("a table has the replies that are read one by one, and refuses one that is cut off: seed %i", (seed) => {
-  const random = createRandom(seed, "replies");
-  const writer = new Writer();
-  for (let i = 0; i < 300; i++) {
-    const ofKey = { ok: random.below(4) > 0, value: oneOf(random, null, valueOf(random)) };
-    const header = { position: numberOf(random), mark: 0, versions: [numberOf(random)] };
-    const unusual = oneOf(random, { mark: 1 }, { versions: [] }, { versions: [1, 2] }, { vote: valueOf(random) });
-    writeReply(writer, {
-      client: numberOf(random),
-      sequence: numberOf(random) * oneOf(random, 1, -1),
-      result: oneOf(random, ofKey, ofKey, ofKey, null, { ok: true, results: [ofKey] }),
-      header: oneOf(random, undefined, header, { ...header, ...unusual }),
-    });
-  }
-  const [table, rows, others, single] = [new ReplyTable(), [], [], []];
-  for (const reader = new Reader(writer.copy()); table.read(reader) > 0; others.push(...table.others.map(textOf)))
-    for (let row = 0; row < table.count; row++) {
-      const [client, sequence] = [table.clients[row], table.sequences[row]];
-      rows.push(textOf({ client, sequence, result: table.resultOf(row, true), header: table.headerOf(row) }));
+sampled(test, seeds, (_, index) => index < 50)(
+  "a table has the replies that are read one by one, and refuses one that is cut off: seed %i",
+  simulation,
+  (seed) => {
+    const random = createRandom(seed, "replies");
+    const writer = new Writer();
+    for (let i = 0; i < 300; i++) {
+      const ofKey = { ok: random.below(4) > 0, value: oneOf(random, null, valueOf(random)) };
+      const header = { position: numberOf(random), mark: 0, versions: [numberOf(random)] };
+      const unusual = oneOf(random, { mark: 1 }, { versions: [] }, { versions: [1, 2] }, { vote: valueOf(random) });
+      writeReply(writer, {
+        client: numberOf(random),
+        sequence: numberOf(random) * oneOf(random, 1, -1),
+        result: oneOf(random, ofKey, ofKey, ofKey, null, { ok: true, results: [ofKey] }),
+        header: oneOf(random, undefined, header, { ...header, ...unusual }),
+      });
     }
-  for (const reader = new Reader(writer.copy()); !reader.done;) {
-    const start = reader.position;
-    single.push(textOf(readReply(reader)));
-    const cut = new Reader(reader.bytes, start, reader.position - 1 - random.below(2));
-    if (single.length >= 40) continue;
-    expect(() => table.read(cut)).toThrow(DecodeError);
-  }
-  expect([...rows, ...others].toSorted(ascending)).toEqual(single.toSorted(ascending));
-  expect(rows.length).toBeGreaterThan(20);
-});
+    const [table, rows, others, single] = [new ReplyTable(), [], [], []];
+    for (const reader = new Reader(writer.copy()); table.read(reader) > 0; others.push(...table.others.map(textOf)))
+      for (let row = 0; row < table.count; row++) {
+        const [client, sequence] = [table.clients[row], table.sequences[row]];
+        rows.push(textOf({ client, sequence, result: table.resultOf(row, true), header: table.headerOf(row) }));
+      }
+    for (const reader = new Reader(writer.copy()); !reader.done;) {
+      const start = reader.position;
+      single.push(textOf(readReply(reader)));
+      const cut = new Reader(reader.bytes, start, reader.position - 1 - random.below(2));
+      if (single.length >= 40) continue;
+      expect(() => table.read(cut)).toThrow(DecodeError);
+    }
+    expect([...rows, ...others].toSorted(ascending)).toEqual(single.toSorted(ascending));
+    expect(rows.length).toBeGreaterThan(20);
+  },
+);
 
 const encode = (operation) => {
   const writer = new Writer();

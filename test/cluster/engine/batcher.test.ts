@@ -3,6 +3,7 @@ import { describe, expect, test } from "vitest";
 import { Reader, Writer } from "../../../src/sdk/core/bytes.ts";
 import { writeRequest, type Request } from "../../../src/sdk/core/request.ts";
 import { commandOf, get, Puppet, put } from "./puppet.ts";
+import { simulation } from "../../support/kinds.ts";
 
 /** Clients' requests, each the next of a client of its own. */
 const sequences = new Map<number, number>();
@@ -103,17 +104,21 @@ describe.each(["decoded", "encoded"] as const)("requests that arrive together, %
     [{ split: "never", wholeBatches: true }, 3, 1, [2]],
     [{ split: "never", wholeBatches: true }, 3, 2, ["every key"]],
     [{ split: "never" }, 3, 2, [2]],
-  ])("with %j, %d requests of which %d conflict make commands with these keys: %j", (settings, all, hot, keys) => {
-    const requests = Array.from({ length: all }, (_, index) => write(index < hot ? "hot" : "cold"));
-    const puppet = competed(0, requests, others, true, settings);
-    const execute = puppet.onRequest;
-    puppet.onRequest = () => {};
-    for (let round = 0; round < 100; round++) {
-      for (const command of puppet.commands.splice(0)) execute(command);
-      next(puppet, requests);
-    }
-    expect(puppet.commands.map((each) => (touchesEveryKey(each) ? "every key" : each.keys.length))).toEqual(keys);
-  });
+  ])(
+    "with %j, %d requests of which %d conflict make commands with these keys: %j",
+    simulation,
+    (settings, all, hot, keys) => {
+      const requests = Array.from({ length: all }, (_, index) => write(index < hot ? "hot" : "cold"));
+      const puppet = competed(0, requests, others, true, settings);
+      const execute = puppet.onRequest;
+      puppet.onRequest = () => {};
+      for (let round = 0; round < 100; round++) {
+        for (const command of puppet.commands.splice(0)) execute(command);
+        next(puppet, requests);
+      }
+      expect(puppet.commands.map((each) => (touchesEveryKey(each) ? "every key" : each.keys.length))).toEqual(keys);
+    },
+  );
 
   test("so do they of many, in commands of at most `batch`", () => {
     const commands = next(competed(50, own, others), Array.from({ length: 20 }, () => own).flat());

@@ -77,7 +77,7 @@ test.each(seeds)("leaves the state, answers and reports that single requests do:
   expect(tabled).toEqual(after(3));
 });
 
-test.each(seeds)("makes the commands that single requests do: seed %i", (seed) => {
+test.each(seeds)("makes the commands that single requests do: seed %i", simulation, (seed) => {
   const random = createRandom(seed, "intake");
   const requests = drawn(random, 600);
   const settings = { batch: oneOf(random, [1, 7, 200, 1024]), commutative: seed % 2 === 0 };

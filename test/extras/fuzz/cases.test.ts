@@ -44,7 +44,7 @@ sampled(it, listPlugins("protocol"), rowsWith("raft", "epaxos", "pbft"))(
   },
 );
 
-it("some seeds start with a minority down, which is back before the end", () => {
+it("some seeds start with a minority down, which is back before the end", simulation, () => {
   const counts = seeds(400).map((seed) => {
     const { steps, replicas } = caseOf(seed);
     const { length } = steps.filter(({ inWarmup, fault }) => inWarmup && fault.type === "crash");
@@ -109,7 +109,7 @@ describe.each(modes)("a replay in the mode %s", (mode) => {
     (await trace({ subject: await specOf("./sequencer.mjs", workload), seed: 4, limits, kept })).kept;
   const first = async () => stored(await run(mode === "steps" ? { walk } : undefined)).kept;
 
-  it("sends the recorded operations although the workload draws others", async () => {
+  it("sends the recorded operations although the workload draws others", simulation, async () => {
     const kept = await first();
     expect(divergenceOf(kept, await run(kept, "lin-kv"))).toBeNull();
     expect(divergenceOf(kept, await run({ ...kept, recording: undefined }, "lin-kv"))).not.toBeNull();

@@ -123,6 +123,7 @@ test(
 
 test.each([0, 1e11, -1e11])(
   "sessions expire after a gateway whose clock is off by %i ms, and writes pass",
+  simulation,
   async (skew) => {
     const [wrong, right] = [new Gateway(skew), new Gateway()];
     for (let round = 0; round < 2; round++, await pass(lifetime))

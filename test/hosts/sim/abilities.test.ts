@@ -24,7 +24,7 @@ const partners = (run) => {
   };
 };
 
-test("clients ask where they are directed, and another replica answers", () => {
+test("clients ask where they are directed, and another replica answers", simulation, () => {
   const { asked, answering } = partners({ options: { order: "1,2,0" } });
   expect([asked, answering]).toEqual([new Set([1]), new Set([0])]);
 });

@@ -4,6 +4,7 @@ import { simulateProtocol } from "paxbench/testing";
 import { expect, test, vi } from "vitest";
 import raft from "../../../protocols/raft/index.ts";
 import { Journal } from "../../../src/hosts/sim/journal.ts";
+import { simulation } from "../../support/kinds.ts";
 
 const outage = (replica, at) => [
   { at, fault: { type: "crash", replica } },
@@ -15,7 +16,7 @@ test.each([
   ["a wipe", [{ at: second / 10, fault: { type: "wipe", replica: 1 } }], 0],
   ["two restarts of one replica", [...outage(1, second / 10), ...outage(1, second / 2)], 1],
   ["a restart of all", outage("all", second / 10), 3],
-])("with %s, only the journals that are read keep their bytes, and only until then", (_, steps, kept) => {
+])("with %s, only the journals that are read keep their bytes, and only until then", simulation, (_, steps, kept) => {
   const [dropped, written] = [new Set(), new Set()];
   // oxlint-disable-next-line typescript/unbound-method -- each is called on its journal below
   const { append, dropBytes } = Journal.prototype;

@@ -43,7 +43,7 @@ describe("a replica that is left behind", () => {
     expectAlike(cluster);
   });
 
-  test("gets no snapshot until the sender has executed everything that it has", () => {
+  test("gets no snapshot until the sender has executed everything that it has", simulation, () => {
     const cluster = leftBehind(undefined, "hold"); // This rule executes an instance beyond a gap in its leader's log.
     // Known to replicas 1 and 2 alone.
     cluster.link(1, 0, false);
@@ -65,24 +65,28 @@ describe("a replica that is left behind", () => {
     expectAlike(cluster);
   });
 
-  test("with pruning, gets no snapshot from a sender that lacks a command of its own which it has executed", () => {
-    const cluster = leftBehind();
-    sweep(cluster, 2);
-    cluster.deliverAll();
-    const own = cluster.request(2, otherKey);
-    cluster.deliverAll({ from: 2, to: 0 });
-    cluster.deliverAll({ from: 0, to: 2 });
-    expect(cluster.drop({ type: "commit" })).toBe(2);
-    expect(cluster.incarnations[2]!.executed).toContainEqual(own);
-    sweep(cluster, 2);
-    expect(messagesOf(cluster, "askState")).not.toEqual([]);
-    cluster.deliverAll({ type: "askState" });
-    expect(messagesOf(cluster, "snapshotPart")).toEqual([]);
-    settle(cluster, 6);
-    expectAlike(cluster);
-  });
+  test(
+    "with pruning, gets no snapshot from a sender that lacks a command of its own which it has executed",
+    simulation,
+    () => {
+      const cluster = leftBehind();
+      sweep(cluster, 2);
+      cluster.deliverAll();
+      const own = cluster.request(2, otherKey);
+      cluster.deliverAll({ from: 2, to: 0 });
+      cluster.deliverAll({ from: 0, to: 2 });
+      expect(cluster.drop({ type: "commit" })).toBe(2);
+      expect(cluster.incarnations[2]!.executed).toContainEqual(own);
+      sweep(cluster, 2);
+      expect(messagesOf(cluster, "askState")).not.toEqual([]);
+      cluster.deliverAll({ type: "askState" });
+      expect(messagesOf(cluster, "snapshotPart")).toEqual([]);
+      settle(cluster, 6);
+      expectAlike(cluster);
+    },
+  );
 
-  test("reports what it executes when it stops waiting for a snapshot, although no commit follows", () => {
+  test("reports what it executes when it stops waiting for a snapshot, although no commit follows", simulation, () => {
     const cluster = leftBehind();
     for (let i = 0; i < 2; i++) {
       sweep(cluster, 2);

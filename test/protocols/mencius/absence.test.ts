@@ -5,6 +5,7 @@ import { Log } from "../../../protocols/mencius/log.ts";
 import type { JournalRecord, Message, Output } from "../../../protocols/mencius/messages.ts";
 import { around, namesOf } from "../stage.ts";
 import { newCluster } from "./support.ts";
+import { simulation } from "../../support/kinds.ts";
 
 /** A slot of replica 0. No array is so long, and no loop up to it would end. */
 const far = 3 * 2 ** 40;
@@ -22,7 +23,7 @@ describe.each(["false", "true"])("with outOfOrder=%s, the cluster serves", (outO
     { type: "propose", ballot, ...span, commands: [] },
     { type: "chosen", ...span, commands: [] },
     { type: "revoked", owner: 2, ballot, upTo: far },
-  ])("after a far $type, and after a restart", (message) => {
+  ])("after a far $type, and after a restart", simulation, (message) => {
     const cluster = newCluster(3, { outOfOrder });
     // The sender has done what its message says.
     cluster.incarnations[1]!.journal.push({ type: "chosen", from: 1, to: far + 1, commands: [] });

@@ -112,7 +112,7 @@ test("an owner that another replica reaches is not revoked", () => {
   expect(cluster.incarnations[2]!.journal.map(({ type }) => type)).not.toContain("promise");
 });
 
-test("a revocation in several parts goes on when its owner is heard again", () => {
+test("a revocation in several parts goes on when its owner is heard again", simulation, () => {
   const cluster = newCluster();
   const commands = Array.from({ length: 12 }, () => cluster.request(0, 1, { bytes: 300_000 }));
   cluster.settleLosing(types("accept"));

@@ -264,7 +264,7 @@ describe("log migration", () => {
     expect(cluster.executed(3)).toEqual(cluster.executed(0));
   });
 
-  test("asks the donors that the user names, and no others", () => {
+  test("asks the donors that the user names, and no others", simulation, () => {
     const cluster = filled({ donors: "1,2" });
     cluster.change(0, firstReplicas(4));
     const asked = new Set<ReplicaId>();

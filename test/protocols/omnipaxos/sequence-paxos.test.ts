@@ -18,6 +18,7 @@ import {
   without,
   type Cluster,
 } from "./schedules.ts";
+import { simulation } from "../../support/kinds.ts";
 
 const names = (...commands: readonly Command[]) => commands.map(({ id }) => commandName(id));
 const settled = (cluster: Cluster, replica: number, key: number, links?: Parameters<typeof settle>[1]): Command => {
@@ -308,22 +309,26 @@ describe("messages that overtake each other", () => {
   test.each([
     ["one AcceptSync", 1],
     ["parts", 3],
-  ])("an old AcceptSync comes again after a later prepare: what it lacks comes still, in %s", (_, count) => {
-    const cluster = startedCluster(3);
-    reconnect(cluster, 0, 1);
-    settleUntil(cluster, "acceptSync");
-    const old = cluster.inFlight[0]!.message;
-    settle(cluster);
-    cluster.link(1, 0, false);
-    cluster.link(1, 0, true);
-    const commands = Array.from({ length: count }, (_, key) => cluster.request(0, key, { bytes: 3 * mebibyte }));
-    for (const type of ["accept", "accepted", "decide"]) cluster.deliverAll({ type }); // 1 waits for a prepare
-    cluster.deliver({ type: "prepareRequest" });
-    cluster.deliver({ type: "prepare" });
-    cluster.incarnations[1]!.replica.onMessage(0, old);
-    settle(cluster);
-    expect(cluster.executed(1)).toEqual(names(...commands));
-  });
+  ])(
+    "an old AcceptSync comes again after a later prepare: what it lacks comes still, in %s",
+    simulation,
+    (_, count) => {
+      const cluster = startedCluster(3);
+      reconnect(cluster, 0, 1);
+      settleUntil(cluster, "acceptSync");
+      const old = cluster.inFlight[0]!.message;
+      settle(cluster);
+      cluster.link(1, 0, false);
+      cluster.link(1, 0, true);
+      const commands = Array.from({ length: count }, (_, key) => cluster.request(0, key, { bytes: 3 * mebibyte }));
+      for (const type of ["accept", "accepted", "decide"]) cluster.deliverAll({ type }); // 1 waits for a prepare
+      cluster.deliver({ type: "prepareRequest" });
+      cluster.deliver({ type: "prepare" });
+      cluster.incarnations[1]!.replica.onMessage(0, old);
+      settle(cluster);
+      expect(cluster.executed(1)).toEqual(names(...commands));
+    },
+  );
 
   test("a follower that takes an AcceptSync after a later prepare misses nothing proposed in between", () => {
     const cluster = startedCluster(3);

@@ -14,7 +14,7 @@ const propose = (clocks: Clocks, command: Command, leader: number, number: numbe
   return timestamp;
 };
 
-test("a key that is forgotten keeps its clock and its attached instances", () => {
+test("a key that is forgotten keeps its clock and its attached instances", simulation, () => {
   const random = createRandom(1, "clocks");
   const clocks = new Clocks(3);
   const promised = Array.from({ length: 200 }, () => ({ clock: 0, attached: [0, 0, 0] }));

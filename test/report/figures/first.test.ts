@@ -86,7 +86,7 @@ test("a logarithmic axis spans at least a factor of ten", () => {
 test.each([
   [[2, 160], false],
   [[1, 100], true],
-])("over round trips of %j ms, both axes are logarithmic: %s", (trips, isLogarithmic) => {
+])("over round trips of %j ms, both axes are logarithmic: %s", simulation, (trips, isLogarithmic) => {
   // The values span more than a factor of 100 in the first case, and less in the second.
   const rates = isLogarithmic ? [100, 200] : [10, 2000];
   const topology = trips.map((ms) => `even-${ms}ms`);
@@ -176,7 +176,7 @@ test.each([
   ["throughput", 1, ({ sites }) => sites.at(-1).latencyMs.response.p99],
   ["response.p50", 0, ({ latencyMs }) => latencyMs.response.p50],
   ["response.p999", 1, ({ latencyMs }) => latencyMs.response.p999],
-])("if %s decides, latency over throughput has the answer's latency in panel %i", (measure, panel, of) => {
+])("if %s decides, latency over throughput has the answer's latency in panel %i", simulation, (measure, panel, of) => {
   const figures = figuresOf(sweep({ clients: [1, 2] }, () => [run(0)], measure));
   const { spec } = figures.find(({ name }) => name.startsWith("latency-over-throughput"));
   expect(spec.data.values.find(({ quantile }) => quantile === spec.facet.sort[panel]).latency).toBeCloseTo(of(run(0)));
@@ -204,11 +204,15 @@ test.each([
   ["conflict", "throughput"],
   ["clients", "throughput"],
   ["clients", "siteMean.mean"],
-])("a sweep over %s that asks for %s shows latency and throughput, in at most five figures", (key, measure) => {
-  const shown = shownOf(sweep({ [key]: [0.5, 1] }, () => [run(0), run(1)], measure));
-  expect(shown).toEqual(expect.arrayContaining([`site-mean-mean-by-${key}`, `throughput-by-${key}`]));
-  expect(shown.length).toBeLessThanOrEqual(5);
-});
+])(
+  "a sweep over %s that asks for %s shows latency and throughput, in at most five figures",
+  simulation,
+  (key, measure) => {
+    const shown = shownOf(sweep({ [key]: [0.5, 1] }, () => [run(0), run(1)], measure));
+    expect(shown).toEqual(expect.arrayContaining([`site-mean-mean-by-${key}`, `throughput-by-${key}`]));
+    expect(shown.length).toBeLessThanOrEqual(5);
+  },
+);
 
 test.each([
   [{}, false],

@@ -31,7 +31,7 @@ test.each([
 test.each([
   ["topology", ["even-300ms", "even-100ms", "even-1000ms"], "round trip (ms)", "even-700ms"],
   ["electionTimeout", ["300ms", "100ms", "1s"], "electionTimeout (ms)", "700ms"],
-])("a sweep over %s has curves over ms, and stores its values as typed", (key, values, title, next) => {
+])("a sweep over %s has curves over ms, and stores its values as typed", simulation, (key, values, title, next) => {
   const result = sweepOver(key, values);
   const [{ answer, figures, tables }, ofValues] = sectionsOf(sourceOf(result));
   expect(answer.parts[0].table.cells[0]).toEqual(["", "100 ms", "300 ms", "1000 ms"]);
@@ -69,6 +69,7 @@ test("a time has folded curves beside a longer list of numbers", simulation, () 
 
 test.each(["nicMbps", "cores"])(
   "%s=0 is called unlimited, and no curve or crossing joins it to the least value",
+  simulation,
   (key) => {
     const result = sweepOver(key, [10, 100, 0]);
     const [{ answer, tables }] = sectionsOf(sourceOf(result));

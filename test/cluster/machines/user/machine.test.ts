@@ -109,7 +109,7 @@ describe("the audit", () => {
     ["failure", /changes its state in a command that fails with a CommandError/],
     ["write", /not declared.*: \{.*\} \(.*\) and \{.*\} \(.*\) declare no conflict/],
     ["lookup", /not declared: .*\(reads elsewhere\)/],
-  ])("finds the mistake %s", (name, message) => {
+  ])("finds the mistake %s", simulation, (name, message) => {
     expect(audit(mistaken[name], calls, 1)).toMatch(message);
   });
 });

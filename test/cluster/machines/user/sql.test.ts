@@ -149,7 +149,7 @@ describe("refused without an effect", () => {
     [{ sql: "SELECT ?", parameters: [[]] }, /not a SQL value/],
     [{ transaction: [] }, /no statement/],
     [null, /no statement/],
-  ])("%j", (statement, message) => {
+  ])("%j", simulation, (statement, message) => {
     const { run, instance } = filled();
     const before = instance.snapshot();
     expect(run(statement)).toEqual({ error: expect.stringMatching(message) });

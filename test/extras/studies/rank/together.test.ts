@@ -88,14 +88,18 @@ test.each([
 test.each([
   [11, "us-east-1"],
   [20, "ap-northeast-1"],
-])("with %i slow requests after one loss and a higher mean after another, %s is the worst", async (slow, worst) => {
-  const after = { "ap-northeast-1": withSlow(slow), "us-east-1": { 100: 500, 150: 500 } };
-  const { rows } = await ranked({}, ({ lost }) => ({
-    ...(after[lost] ?? withSlow(0)),
-    150: lost === "us-east-1" ? 500 : 2,
-  }));
-  expect(rows[0].worstLoss.region).toBe(worst);
-});
+])(
+  "with %i slow requests after one loss and a higher mean after another, %s is the worst",
+  simulation,
+  async (slow, worst) => {
+    const after = { "ap-northeast-1": withSlow(slow), "us-east-1": { 100: 500, 150: 500 } };
+    const { rows } = await ranked({}, ({ lost }) => ({
+      ...(after[lost] ?? withSlow(0)),
+      150: lost === "us-east-1" ? 500 : 2,
+    }));
+    expect(rows[0].worstLoss.region).toBe(worst);
+  },
+);
 
 /** Counts the runs of each protocol after a loss that may go on for the target. */
 const goingOn = async (countsOf) => {
@@ -130,7 +134,7 @@ test("a protocol's best choice gets all seeds although its first leaves the targ
   expect([most("epaxos"), most("raft")]).toEqual([3000, 1500].map((count) => expect.closeTo(count)));
 });
 
-test("of the losses that miss the target alike, the advice names the worst", async () => {
+test("of the losses that miss the target alike, the advice names the worst", simulation, async () => {
   const after = { "ap-northeast-1": { 100: 900, 214: 100 }, "us-east-1": { 150: 900, 213: 100 } };
   const { advice } = await ranked(target, ({ lost }) => after[lost] ?? withSlow(0));
   expect(advice[0]).toMatch(/to lose is us-east-1: .* Without us-east-1, the target is missed: 213 ms/);
@@ -143,15 +147,19 @@ test("a bound on a metric without a sampling error gets the most samples from th
   expect((await usualFor("response.max<1s")) / (await usualFor("response.p99<1s"))).toBeCloseTo(3, 2);
 });
 
-test("a first run that is far slower than its closed form is replaced, and all seeds get a fitting warm-up", async () => {
-  const { jobs } = await ranked({}, ({ plan }) => ({ 2000: Math.round((10 * plan.doubt.usual) / 2_000_000) }));
-  const [first, ...others] = jobs.filter(({ lost }) => !lost);
-  expect(first.plan.warmup).toBeLessThan(2_000_000);
-  expect(others.map(({ nth }) => nth)).toEqual([0, 1, 2, 3, 4]);
-  for (const { plan } of others) expect(plan.warmup).toBeGreaterThan(5 * 2_000_000);
-});
+test(
+  "a first run that is far slower than its closed form is replaced, and all seeds get a fitting warm-up",
+  simulation,
+  async () => {
+    const { jobs } = await ranked({}, ({ plan }) => ({ 2000: Math.round((10 * plan.doubt.usual) / 2_000_000) }));
+    const [first, ...others] = jobs.filter(({ lost }) => !lost);
+    expect(first.plan.warmup).toBeLessThan(2_000_000);
+    expect(others.map(({ nth }) => nth)).toEqual([0, 1, 2, 3, 4]);
+    for (const { plan } of others) expect(plan.warmup).toBeGreaterThan(5 * 2_000_000);
+  },
+);
 
-test("among fast reads, a run may go on until the few writes have their samples too", async () => {
+test("among fast reads, a run may go on until the few writes have their samples too", simulation, async () => {
   const { jobs } = await ranked({ protocol: ["craq"], set: ["reads=0.9"] }, () => ({ 20: 5000 }), ["lease"]);
   expect(jobs[0].plan.doubt.replies[1]).toBeGreaterThan(3 * 1500);
 });
