@@ -171,7 +171,7 @@ describe("what matters most comes first", () => {
     );
   });
 
-  test("an incomplete result says so first, and names no winner where a protocol is missing", simulation, () => {
+  test("an incomplete result says so first, and names no winner where a protocol is missing", () => {
     const runs = overConflicts(run(0), run(1), run(2)).filter((_, index) => index !== 3);
     const result = { ...decidedBy(undefined, runs), incomplete: true };
     expect(verdicts(result)).toMatchObject([{ best: "A" }, { doubt: "missing" }]);

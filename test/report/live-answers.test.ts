@@ -94,8 +94,10 @@ describe("the cores of the replicas", () => {
   });
 
   test("are named beside latencies only if the rate varies, which may overload them", () => {
-    const over = (key) => [1, 2].flatMap((x) => [0, 1].map((one) => localRun(one, 1, { varied: { [key]: x } })));
-    expect(["rate", "conflict"].map((key) => notesOn(over(key), "response.p50").length)).toEqual([1, 0]);
+    const sweeps = ["rate", "conflict"].map((key) =>
+      [1, 2].flatMap((x) => [0, 1].map((one) => localRun(one, 1, { varied: { [key]: x } }))),
+    );
+    expect(sweeps.map((runs) => notesOn(runs, "response.p50").length)).toEqual([1, 0]);
   });
 
   test("are not named for a single protocol", () => expect(notesOn([localRun(0, 1)])).toEqual([]));
