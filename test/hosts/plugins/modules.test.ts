@@ -104,7 +104,7 @@ describe("loading", () => {
       'is not a valid protocol: "title" has to be a line of text',
     );
     const protocol = builtIn("test/hosts/runtime/fixtures/primary.ts");
-    await expect(loadWorkload(protocol)).rejects.toThrow('is not a valid workload: "source" has to be a line of text');
+    await expect(loadWorkload(protocol)).rejects.toThrow('is not a valid workload: "messages" has to be left out');
     expect((await loadProtocol(protocol)).name).toBe("primary");
   });
 });

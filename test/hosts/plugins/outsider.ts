@@ -8,7 +8,7 @@ import { afterAll } from "vitest";
 const workload = (name: string): string => `
 import { defineWorkload, uniqueValue } from "paxbench";
 export default defineWorkload({
-  name: "${name}", summary: "puts", source: "a test", options: {},
+  name: "${name}", summary: "puts", options: {},
   create: ({ client }) => ({
     next: (sequence) => ({ operation: { type: "put", key: "k", value: uniqueValue(client, sequence, 8) }, shared: true }),
   }),
