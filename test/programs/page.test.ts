@@ -38,7 +38,11 @@ const opened = async (url) => {
       .getByRole("heading")
       .getByText(text)
       .waitFor();
-  const press = (name) => page.getByRole("button", { name, exact: true }).click();
+  /** The wait keeps the next click on the same button from counting as a double click. */
+  const press = async (name) => {
+    await page.getByRole("button", { name, exact: true }).click();
+    if (/\d$|load$/.test(name)) await page.waitForTimeout(500);
+  };
   const says = (state) => page.locator("header").getByRole("status").getByText(state, { exact: true }).waitFor();
   const lists = (event) => page.getByRole("listitem").getByText(event).first().waitFor();
   const counts = (name) =>
@@ -95,6 +99,21 @@ test("its buttons crash, pause, cut, heal and change members", async () => {
   await service.stop();
   await shows(0, "unknown");
   expect([await page.locator("header strong").textContent(), await page.locator(".up").count()]).toEqual(["Ended", 0]);
+  expect(oddities).toEqual([]);
+});
+
+test("a double click acts once", async () => {
+  const service = await Service.start("-p raft --replicas 1 --spares 0 --data twice --timeout 60s".split(" "), folder);
+  onTestFinished(() => service.stop());
+  const { page, oddities, press, lists } = await opened(service.url);
+  const sent = [];
+  page.on("request", (request) => request.method() !== "GET" && sent.push(request.postData() ?? request.method()));
+  for (const name of ["start load", "crash replica 0"])
+    await page.getByRole("button", { name }).evaluate((button) => [button.click(), button.click()]);
+  await page.waitForTimeout(500);
+  await press("restart replica 0");
+  await lists("replica 0 is back");
+  expect(sent).toEqual(["PUT", '{"crash":0}', '{"restart":0}']);
   expect(oddities).toEqual([]);
 });
 

@@ -69,6 +69,8 @@ export class Overview {
   #members: ReplicaSet | null = null;
   /** The replicas that a step has crashed. Their end needs no event of its own. */
   #crashed: Extract<Fault, { type: "crash" }>["replica"][] = [];
+  /** The replicas that have been down, paused or silent, and have not taken part again since. */
+  readonly #away = new Set<ReplicaId>();
 
   constructor(quorums: Quorums) {
     this.availability = new Availability(quorums);
@@ -129,13 +131,12 @@ export class Overview {
 
   #noteReplicas(current: readonly Condition[]): void {
     for (const [replica, is] of current.entries()) {
-      const was = this.conditions[replica] ?? "starting";
-      if (is === was) continue;
+      if (is === this.conditions[replica]) continue;
       const isByStep = this.#crashed.includes(replica) || this.#crashed.includes("all");
       if (is === "down" && !isByStep) this.note("fault", `replica ${replica} has ended`, `${replica} down`);
       else if (is === "silent") this.note("fault", `replica ${replica} does not reply`, `${replica} silent`);
-      else if (is !== "down" && (was === "silent" || was === "paused"))
-        this.note("repair", `replica ${replica} is back`);
+      if (is === "down" || is === "paused" || is === "silent") this.#away.add(replica);
+      else if (is !== "starting" && this.#away.delete(replica)) this.note("repair", `replica ${replica} is back`);
     }
     this.#crashed = this.#crashed.filter((replica) =>
       replica === "all"

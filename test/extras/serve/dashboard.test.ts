@@ -92,6 +92,7 @@ test("the overview names each replica's condition, and lists an outage with its 
     "replica 2 is back",
     "serving again after 2.0 s",
     "replica 0 has ended",
+    "replica 1 is back",
   ]);
 });
 

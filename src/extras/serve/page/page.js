@@ -5,7 +5,20 @@ import { stateOf } from "./headline.js";
 import { Keys } from "./keys.js";
 import { render } from "./preact.js";
 import { Links, Replicas } from "./replicas.js";
-import { act, clock, force, html, may, poll, request, session, shownGroup, signIn, signOut } from "./session.js";
+import {
+  act,
+  clock,
+  force,
+  html,
+  may,
+  poll,
+  request,
+  session,
+  shownGroup,
+  signIn,
+  signOut,
+  toggle,
+} from "./session.js";
 
 const minutes = (seconds) => `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, "0")}`;
 
@@ -14,7 +27,7 @@ const Load = ({ load: { running, writesPerSec, secondsLeft } }) => html`<p class
   ${!running && may("write") && html`<span class="hint">${writesPerSec} writes/s that change no key</span>`}
   ${
     may("write") &&
-    html`<button class=${running ? "" : "primary"} onClick=${() => act(running ? "DELETE" : "PUT", "v1/cluster/load")}>${running ? "stop load" : "start load"}</button>`
+    html`<button class=${running ? "" : "primary"} onClick=${toggle(() => act(running ? "DELETE" : "PUT", "v1/cluster/load"))}>${running ? "stop load" : "start load"}</button>`
   }
 </p>`;
 

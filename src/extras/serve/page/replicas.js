@@ -1,11 +1,11 @@
 // The cards of the replicas and the table of their links, with the buttons that inject faults.
-import { conditionOf, count, html, inject, linkOf, may, runs, session, shownGroup } from "./session.js";
+import { conditionOf, count, html, inject, linkOf, may, runs, session, shownGroup, toggle } from "./session.js";
 
 const allows = (step) => may("admin") && session.cluster.steps.includes(Object.keys(step)[0]);
 
 const Step = ({ steps, label, of, disabled = false }) =>
   allows(steps[0]) &&
-  html`<button aria-label=${of === undefined ? label : `${label} ${of}`} disabled=${disabled} onClick=${() => inject(...steps)}>${label}</button>`;
+  html`<button aria-label=${of === undefined ? label : `${label} ${of}`} disabled=${disabled} onClick=${toggle(() => inject(...steps))}>${label}</button>`;
 
 const Replica = ({ shown }) => {
   const { replica, member, executed, handled, handledPerSec, status, process } = shown;
@@ -56,7 +56,7 @@ const Link = ({ from, to }) => {
   const step = { [action]: [from.replica, to.replica] };
   const label = `${action} ${from.replica} to ${to.replica}`;
   return html`<td class=${link}>
-    ${allows(step) ? html`<button title=${label} aria-label=${label} onClick=${() => inject(step)}>${link}</button>` : link}
+    ${allows(step) ? html`<button title=${label} aria-label=${label} onClick=${toggle(() => inject(step))}>${link}</button>` : link}
   </td>`;
 };
 

@@ -126,6 +126,19 @@ export const act = async (method, path, step) => {
   await poll();
 };
 
+/** Two clicks within this many ms are a double click. */
+const doubleClick = 500;
+const clickedAt = new WeakMap();
+
+/** Returns the handler of a button that its action turns into its opposite, so that a double click acts only once. */
+export const toggle =
+  (action) =>
+  ({ currentTarget: button, timeStamp }) => {
+    if (timeStamp - clickedAt.get(button) < doubleClick) return;
+    clickedAt.set(button, timeStamp);
+    void action();
+  };
+
 /** Repeats a refused step in its own group, whichever is selected now. */
 export const force = ({ path, step }) => act("POST", `${path}${path.includes("?") ? "&" : "?"}force=true`, step);
 
