@@ -281,9 +281,16 @@ longer: [{ at: { clients: 1 }, duration: 9s }]
     [{}, [9, 2]],
     [{ duration: "3s" }, [3, 3]],
     [{ transport: "inproc" }, [2, 2]],
+    [{ transport: "inproc", scenario: "leader-isolated" }, [9, 2]],
   ])("with %j runs for %j s", async (typed, seconds) => {
     const { points } = await planned([], typed, file(text));
     expect(points.map(({ plan }) => plan.duration / 1e6)).toEqual(seconds);
+  });
+
+  it("does not lengthen a live scenario beyond the default duration", async () => {
+    const typed = { transport: "inproc", scenario: "leader-isolated" };
+    const { points } = await planned([], typed, file(text.replace("9s", "11s")));
+    expect(points.map(({ plan }) => plan.duration / 1e6)).toEqual([2, 2]);
   });
 
   it.each([
