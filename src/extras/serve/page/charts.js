@@ -117,7 +117,7 @@ class Chart extends Component {
           ...axis,
           grid: { show: false },
           values: (_, times) => times.map((time) => this.#tick(time)),
-          space: 56,
+          space: 60,
           size: 24,
         },
         { ...axis, size: 58, ...yAxis },
