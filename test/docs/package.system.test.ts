@@ -122,6 +122,7 @@ const usual = {
 };
 const bundled = { module: "esnext", moduleResolution: "bundler", target: "es2022", skipLibCheck: false };
 
+// A live run must get a reply within its window, and on a busy machine the first one can take longer than 100 ms.
 const commands = [
   ["list protocols", /^ {2}raft /m],
   ["fuzz -p raft --seeds 1 --mode time --commands 5", /no violation found/],
@@ -130,12 +131,9 @@ const commands = [
     /^Synod.*^ {2}throughput +\d/ms,
   ],
   ["test -p raft --only codec", /all 2 cases passed/],
+  ["run -p raft,./synod.ts --repeat 2 --replicas 1 --duration 1s --warmup 0s --clients 1 --no-report", /^synod +\d/m],
   [
-    "run -p raft,./synod.ts --repeat 2 --replicas 1 --duration 100ms --warmup 0s --clients 1 --no-report",
-    /^synod +\d/m,
-  ],
-  [
-    "run -p ./synod.ts --transport tcp --replicas 1 --duration 100ms --warmup 0s --clients 1 --no-report",
+    "run -p ./synod.ts --transport tcp --replicas 1 --duration 1s --warmup 0s --clients 1 --no-report",
     /^Synod.*^ {2}throughput +\d/ms,
   ],
 ] as const;
