@@ -53,7 +53,7 @@ test("an empty transaction has a place, and a violation has no order", () => {
   expect([orderOf(history), orderOf([...history, read(2, 7, 8)])]).toEqual([history, undefined]);
 });
 
-test("the order of a sequentially consistent history keeps each client's order", simulation, () => {
+test("the order of a sequentially consistent history keeps each client's order", () => {
   for (const seed of seeds(60)) {
     const shape = {
       operations: 14,

@@ -110,29 +110,25 @@ test.each([
   expect(elected[1]).toBe(electedAt);
 });
 
-test(
-  "a leader that sends accepts but hears nothing costs Omni-Paxos only the round in which it notices that",
-  simulation,
-  () => {
-    const elected: number[] = [];
-    simulateProtocol(
-      omnipaxos,
-      {
-        clientsPerSite: 1,
-        requestTimeout: second / 10,
-        warmup: 0,
-        duration: 6 * second,
-        scenario: scenario(
-          [2, { type: "cut", from: 1, to: 0 }],
-          [2, { type: "cut", from: 2, to: 0 }],
-          [5.5, { type: "heal" }],
-        ),
-      },
-      { led: (now) => void elected.push(now) },
-    );
-    expect(elected.slice(1)).toEqual([3_540_000]);
-  },
-);
+test("a leader that sends accepts but hears nothing costs Omni-Paxos only the round in which it notices that", () => {
+  const elected: number[] = [];
+  simulateProtocol(
+    omnipaxos,
+    {
+      clientsPerSite: 1,
+      requestTimeout: second / 10,
+      warmup: 0,
+      duration: 6 * second,
+      scenario: scenario(
+        [2, { type: "cut", from: 1, to: 0 }],
+        [2, { type: "cut", from: 2, to: 0 }],
+        [5.5, { type: "heal" }],
+      ),
+    },
+    { led: (now) => void elected.push(now) },
+  );
+  expect(elected.slice(1)).toEqual([3_540_000]);
+});
 
 const narrow = (replicas: number, mbps: number): TestRun => {
   const even = evenTopology(replicas, 100);
@@ -146,7 +142,7 @@ test("copies for ever new leaders of Omni-Paxos leave half of a full link to new
   expect(recorder.counts.completed * value.length).toBeGreaterThan(0.5 * 40 * 250_000);
 });
 
-test("Omni-Paxos keeps serving while a full link of 0.25 Mbit/s deposes its leaders", simulation, () => {
+test("Omni-Paxos keeps serving while a full link of 0.25 Mbit/s deposes its leaders", () => {
   const { recorder, violations } = simulateProtocol(omnipaxos, {
     ...narrow(3, 0.25),
     clientsPerSite: 10,

@@ -147,7 +147,7 @@ describe("what matters most comes first", () => {
     expect(served.cells[1].slice(0, 2)).toEqual(["Protocol A", "stopped"]);
   });
 
-  test("a failed check stands before the answer, and its protocol does not win", simulation, () => {
+  test("a failed check stands before the answer, and its protocol does not win", () => {
     const result = resultOf(run(0, failed), run(1), run(2));
     const brief = briefSummary(result.runs, answerOfRun(answersOf(result)));
     expect(verdicts(result)).toEqual([{ best: "B", flawed: "A (failed a check)", next: "C", ratio: 0.81 }]);

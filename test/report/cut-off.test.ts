@@ -6,7 +6,6 @@ import { csvOf } from "../../src/bench/result/result-csv.ts";
 import { throughputMeasure, waitMeasure } from "../../src/report/series/measures.ts";
 import { answersOf } from "../../src/report/terminal/answer.ts";
 import { decidedBy, figuresOf, run, sourceOf } from "./fixture.ts";
-import { simulation } from "../support/kinds.ts";
 
 const events = [{ atMs: 1000, fault: { type: "cut", from: 0, to: 1 } }];
 
@@ -71,7 +70,7 @@ test("compare gives no verdict on a wait if a healthy site was cut off", () => {
   });
 });
 
-test("the table is then the whole answer, and the figure says what the wait may include", simulation, () => {
+test("the table is then the whole answer, and the figure says what the wait may include", () => {
   const result = decidedBy("longestWait", [...runsOf(0, 900, 2), ...runsOf(1, 1500, 0), ...runsOf(2, 3000, 0)]);
   const [{ parts }] = answersOf(result);
   expect(parts.flatMap(({ table }) => table?.cells.slice(1) ?? []).map((row) => row.slice(1))).toEqual([

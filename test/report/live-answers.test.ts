@@ -78,7 +78,7 @@ describe("the cores of the replicas", () => {
     );
   });
 
-  test("are named by run, sweep and compare", simulation, () => {
+  test("are named by run, sweep and compare", () => {
     const runs = pairedRuns([around(0.5)]);
     const [a, b] = [0, 1].map((one) => runs.filter(({ protocol }) => protocol === `protocol-${one}`));
     const outputs = [

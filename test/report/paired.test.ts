@@ -219,7 +219,7 @@ describe("unpaired live runs", () => {
     expect(summary(runs)).not.toContain(doubtFor("singleRun", runs).verdict);
   });
 
-  test("single runs give no crossing", simulation, () => {
+  test("single runs give no crossing", () => {
     const runs = [0, 0.4].flatMap((conflict, i) =>
       [0, 1].map((one) => localRun(one, one === i ? 3 : 1, { varied: { conflict } })),
     );

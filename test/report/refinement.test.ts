@@ -38,9 +38,8 @@ test.each([0.3, 13.7, 49.9, 50, 98])("a step and a slope at %d % are found to 2 
   }
 });
 
-test("a logarithmic axis is refined as it is drawn", simulation, () =>
-  expect(refined("clients", [1, 16, 1024], (x) => (x < 6 ? 20_000 : 5000)).ranges).toEqual([[5, 6]]),
-);
+test("a logarithmic axis is refined as it is drawn", () =>
+  expect(refined("clients", [1, 16, 1024], (x) => (x < 6 ? 20_000 : 5000)).ranges).toEqual([[5, 6]]));
 
 test("where repeats disagree, the range stays as wide as their disagreement", simulation, () => {
   const { ranges } = refined("conflict", [0, 1], (x, repeat) => 13_000 + 4000 * repeat - 10_000 * x, [0, 1]);

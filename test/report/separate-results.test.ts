@@ -151,7 +151,7 @@ const reasonsIn = (...results) => stretchesIn(sectionsFor(...results)[0].answer)
 describe("where a protocol has two versions", () => {
   const [a0, b0, a1, b1] = swept([run(0), run(1)]);
 
-  test("that have divided a sweep, no run is missing", simulation, () => {
+  test("that have divided a sweep, no run is missing", () => {
     expect(reasonsIn([a0, b0, a1, later(b1)]).join()).toMatch(/^A at 0(,A at)? 1$/);
     expect(reasonsIn([a0, later(a1)])).toEqual([]);
   });
@@ -161,7 +161,7 @@ describe("where a protocol has two versions", () => {
     expect(reasonsIn([a0, a1], slower)).toEqual(["A at 0123abc at 0 1"]);
   });
 
-  test("a point may still lack a run", simulation, () => {
+  test("a point may still lack a run", () => {
     expect(reasonsIn([a0, b0, later(b1)])).toContain("missing at 1");
     const partial = { ...decidedBy(undefined, [b0, b1]), runs: [later(b0)] };
     const [{ answer }] = sectionsOf(sourceOf(decidedBy(undefined, [a0, b0, a1, b1])), sourceOf(partial));

@@ -123,7 +123,7 @@ test("a write without a value may have a constant, a serial number, and fields t
   expect(replayed(read(jsonLines(writes)), 1)).toEqual(["put k 0.0."]);
 });
 
-test("the list inside an object is streamed, however long it is", simulation, () => {
+test("the list inside an object is streamed, however long it is", () => {
   const history = Array.from({ length: 4000 }, (_, index) => ({ f: "read", key: `${index}`.padStart(100, "k") }));
   const lines = JSON.stringify({ name: "x", history, end: 1 }, null, 1).split("\n");
   const keys: unknown[] = [];

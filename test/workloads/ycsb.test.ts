@@ -40,7 +40,7 @@ const expectShare = (seen: number, share: number, count: number): void =>
     `${seen} of ${count} for a share of ${share}, seed ${seed}`,
   ).toBeLessThanOrEqual(5 * Math.sqrt(share * (1 - share) * count));
 
-test("every record is loaded once, 32 at a time, with a value of all fields that is nobody else's", simulation, () => {
+test("every record is loaded once, 32 at a time, with a value of all fields that is nobody else's", () => {
   expect(loads.map((load) => (load.type === "txn" ? load.operations.length : load.type))).toEqual([
     32, 32, 32, 32, 32, 32, 32, 26,
   ]);
@@ -92,35 +92,31 @@ test("uniform requests: each record as often", () => {
   for (const count of counts.values()) expectShare(count, 1 / records, 25_000);
 });
 
-test(
-  "d reads the newest most, by the law of Zipf over what is there, and nothing that is not there",
-  simulation,
-  () => {
-    const known = puts.map(({ key }) => key);
-    const count = 20_000;
-    const ages: number[] = [];
-    const wrongly: Draw[] = [];
-    /** What the law gives the newest two, summed over the reads. */
-    const expected = [0, 0];
-    let total = known.reduce((sum, _, rank) => sum + (rank + 1) ** -0.99, 0);
-    for (const { operation, shared } of drawsOf(2, "d", count)) {
-      if (operation.type === "put") {
-        known.push(operation.key);
-        total += known.length ** -0.99;
-      } else if (operation.type === "get") {
-        const age = known.length - 1 - known.lastIndexOf(operation.key);
-        if (age === known.length || shared !== loaded.has(operation.key)) wrongly.push({ operation, shared });
-        ages.push(age);
-        expected[0]! += 1 / total;
-        expected[1]! += 2 ** -0.99 / total;
-      }
+test("d reads the newest most, by the law of Zipf over what is there, and nothing that is not there", () => {
+  const known = puts.map(({ key }) => key);
+  const count = 20_000;
+  const ages: number[] = [];
+  const wrongly: Draw[] = [];
+  /** What the law gives the newest two, summed over the reads. */
+  const expected = [0, 0];
+  let total = known.reduce((sum, _, rank) => sum + (rank + 1) ** -0.99, 0);
+  for (const { operation, shared } of drawsOf(2, "d", count)) {
+    if (operation.type === "put") {
+      known.push(operation.key);
+      total += known.length ** -0.99;
+    } else if (operation.type === "get") {
+      const age = known.length - 1 - known.lastIndexOf(operation.key);
+      if (age === known.length || shared !== loaded.has(operation.key)) wrongly.push({ operation, shared });
+      ages.push(age);
+      expected[0]! += 1 / total;
+      expected[1]! += 2 ** -0.99 / total;
     }
-    expect(wrongly, "asked for what is not there, or told whose it is").toEqual([]);
-    expect(known.length).toBeGreaterThan(records + 500);
-    for (const age of [0, 1])
-      expectShare(ages.filter((each) => each === age).length, expected[age]! / ages.length, ages.length);
-  },
-);
+  }
+  expect(wrongly, "asked for what is not there, or told whose it is").toEqual([]);
+  expect(known.length).toBeGreaterThan(records + 500);
+  for (const age of [0, 1])
+    expectShare(ages.filter((each) => each === age).length, expected[age]! / ages.length, ages.length);
+});
 
 test("e scans 1 to 100 records, all lengths alike", () => {
   const lengths = draws(0, "e", 20_000).flatMap((operation) => (operation.type === "scan" ? [operation.limit] : []));

@@ -29,7 +29,7 @@ const stored = async (flags: object) => {
   return { run: JSON.parse(text("result.json")).runs[0], row, ofSites };
 };
 
-test("siteMean gives each site the same weight, and a run without faults has not stopped", simulation, async () => {
+test("siteMean gives each site the same weight, and a run without faults has not stopped", async () => {
   const { run, row } = await stored({ topology: "epaxos5-aws-2020" });
   for (const key of ["mean", "p50"]) {
     expect(run.siteMean[key]).toBe(mean(run.sites.map(({ latencyMs }) => latencyMs.response[key])));

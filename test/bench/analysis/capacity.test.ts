@@ -51,7 +51,7 @@ const capacityIn = (some) => {
   return [metrics.find(({ metric }) => metric === "capacity"), capacityResults(runs, 10)[1]];
 };
 
-test("compare has the capacities of the answer, unless they are lower bounds", simulation, () => {
+test("compare has the capacities of the answer, unless they are lower bounds", () => {
   const [compared, { opsPerSec, ratio }] = capacityIn([50, 250]);
   expect(compared).toMatchObject({ b: expect.closeTo(opsPerSec), ratio: expect.closeTo(ratio), verdict: "better" });
   expect(capacityIn([2, 10])[0]).toBeUndefined();

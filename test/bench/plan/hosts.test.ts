@@ -8,7 +8,6 @@ import { loadSettingsOf, runsOf } from "../../../src/bench/plan/planned.ts";
 import { replayOf } from "../../../src/bench/plan/replay.ts";
 import { upgraded } from "../../../src/bench/plan/migrations/upgrade.ts";
 import { folderWith } from "../../support/saved.ts";
-import { simulation } from "../../support/kinds.ts";
 
 const adapter = `
 import { defineExternal } from "paxbench/external";
@@ -21,7 +20,7 @@ const program = `mine=exec:${process.execPath}`;
 const planned = (protocol: string[], flags = {}) =>
   planOf({ ...runDefaults, set: [], protocol, ...flags }, folderWith({ "map.js": adapter }));
 
-test("each subject of a plan gets its own host, and only the adapter gets --endpoints", simulation, async () => {
+test("each subject of a plan gets its own host, and only the adapter gets --endpoints", async () => {
   const plan = await planned(["raft", program, "./map.js"], { endpoints: "a,b" });
   expect(plan.protocols.map((subject) => hostKindOf(plan, subject))).toEqual(["processes", "exec", "external"]);
   expect(plan.replicas).toBe(2);

@@ -128,7 +128,7 @@ const valuesVaried = async (axis) => {
   return sweepOf(await planned(plan)).vary[0].values;
 };
 
-test("two spellings are two names, but one number or boolean", simulation, async () => {
+test("two spellings are two names, but one number or boolean", async () => {
   expect(await valuesVaried("leader: [1.1, 1.10]")).toEqual([1.1, "1.10"]);
   expect(await valuesVaried("thrifty: [True, FALSE]")).toEqual(["true", "false"]);
   await expect(valuesVaried("conflict: [0.1, 0.10]")).rejects.toThrow("conflict=0.1 is given twice, as 0.1 and 0.10");

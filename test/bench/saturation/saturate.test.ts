@@ -62,7 +62,7 @@ test("protocols take their steps in turn, each to its own knee", simulation, asy
   }
 });
 
-test("the protocol that is faster when idle has the same bound on latency", simulation, async () => {
+test("the protocol that is faster when idle has the same bound on latency", async () => {
   const { knees } = await ramped((protocol, rate) => {
     const p99 = rate > 2000 ? 51 : rate > 1000 ? 25 : { raft: 5, epaxos: 1 }[protocol]!;
     const latencyMs = { ...run(0).latencyMs, response: { ...noLatency, count: 100, p99 } };

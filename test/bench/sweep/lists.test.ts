@@ -57,7 +57,7 @@ test("a list replaces the axis of a plan", async () => {
   expect(axes).toEqual([{ key: "conflict", texts: ["0", "1"] }]);
 });
 
-test("axes are in the order in which they were typed", simulation, async () => {
+test("axes are in the order in which they were typed", async () => {
   const order = ["conflict", "clients", "batch", "replicas"];
   const { axes } = await planned(
     { conflict: "0,1", replicas: "3,5", set: ["batch=1,2"] },

@@ -198,7 +198,7 @@ describe("flags drop what they make impossible", () => {
     expect(points[0]!.plan.typed).toMatchObject({ leader: "1", set: ["preVote=true"] });
   });
 
-  test("a plan's sites go with the topology that the user replaces", simulation, async () => {
+  test("a plan's sites go with the topology that the user replaces", async () => {
     const plan = saved({ topology: "epaxos5-aws-2020", sites: ["JP", "VA", "EU"] });
     expect((await swept(plan, { topology: "even-20ms" })).points[0]!.plan.topology!.name).toBe("even-20ms");
     await expectUsageError(swept(plan, { topology: "epaxos5-aws-2020", replicas: "5" }), "3 sites");

@@ -41,7 +41,7 @@ it("points whose plans are larger than their results count with those", async ()
   expect(excessOf({ ...sweep, points }, 500_000)).toContain("20 runs");
 });
 
-it("a larger sweep is refused before it has a folder, even as a shard", simulation, async () => {
+it("a larger sweep is refused before it has a folder, even as a shard", async () => {
   const cwd = folderWith();
   const sweep = { ...(await planned(16, thirteen)), shard: { part: 1, of: 4 } };
   await expectUsageError(SweepFolder.create("out", sweep, [], cwd), "16000 runs");

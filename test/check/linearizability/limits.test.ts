@@ -43,7 +43,7 @@ describe("a hard key", () => {
     expect(checkLinearizability(hard, kv, plenty).linearizable).toBe(false);
   });
 
-  test("is unknown when the time is up, and only it", simulation, () => {
+  test("is unknown when the time is up, and only it", () => {
     expect(checkLinearizability([...hard, ...easy], kv, looks(20))).toEqual({
       linearizable: "unknown",
       reason: "time",

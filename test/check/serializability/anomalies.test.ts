@@ -113,7 +113,7 @@ it("finds a cycle that is longer than the call stack, and abridges it", simulati
   expect(anomalyText(anomalies[0]!)).toContain("⋮ 14988 more");
 });
 
-it("orders the writes without a search if reads are only stale, however much", simulation, () => {
+it("orders the writes without a search if reads are only stale, however much", () => {
   const events = Array.from({ length: 2000 }, (_, i) => ({
     type: "ok",
     value: [i % 2 === 0 ? ["w", "x", i] : ["r", "x", 2 * Math.floor(i / 4)]],

@@ -103,11 +103,11 @@ test.each([
     });
 });
 
-test("a load that only reads gets a verdict", simulation, async () => {
+test("a load that only reads gets a verdict", async () => {
   expect((await sampleOf(raft, loadOf(zipf, { reads: "1" }))).examined.linearizable).toBeGreaterThan(0);
 });
 
-test("a load that only deletes gets a verdict", simulation, async () => {
+test("a load that only deletes gets a verdict", async () => {
   const workload = { create: () => ({ next: () => ({ shared: true, operation: { type: "delete", key: "k" } }) }) };
   expect((await sampleOf(raft, { workload })).examined.linearizable).toBeGreaterThan(0);
 });

@@ -30,7 +30,7 @@ test.each([null, { rate: 200, arrivals: "constant", outstanding: 8 }])(
   },
 );
 
-test("a scenario keeps its times, and its load is slowed", simulation, () => {
+test("a scenario keeps its times, and its load is slowed", () => {
   const steps = [{ at: 3 * second, fault: { type: "crash", replica: 2 } }];
   const { warmedUp, measured, budget, faults } = recorded(100_000, { scenario: { name: "late", steps } });
   expect([warmedUp.took, measured, budget.hasDelayed, faults.crash]).toEqual([second, 4 * second, true, 1]);

@@ -5,7 +5,6 @@ import { IntervalSet, readIntervals, writeIntervals } from "../../../src/sdk/cor
 import { SequenceSets } from "../../../src/sdk/core/sequence-sets.ts";
 import { Sessions } from "../../../src/cluster/engine/sessions.ts";
 import { Store } from "../../../src/cluster/machines/kv/store.ts";
-import { simulation } from "../../support/kinds.ts";
 
 const bytesOf = (write: (writer: Writer) => void): Reader => {
   const writer = new Writer();
@@ -16,7 +15,7 @@ const bytesOf = (write: (writer: Writer) => void): Reader => {
 const put = (to: Store, key: string, value: string) => to.apply({ type: "put", key, value: Buffer.from(value) });
 
 describe("a snapshot", () => {
-  test("has every interval of a set", simulation, async () => {
+  test("has every interval of a set", async () => {
     await fc.assert(
       fc.property(fc.array(fc.nat({ max: 40 })), fc.nat({ max: 41 }), (values, more) => {
         const set = new IntervalSet();

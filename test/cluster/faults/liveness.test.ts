@@ -41,7 +41,7 @@ test("a change that is requested in a partition just before the end completes in
   expect({ changes, openChanges }).toMatchObject({ changes: [{ done: false }], openChanges: [] });
 });
 
-test("each queued change has a time limit of its own", simulation, () => {
+test("each queued change has a time limit of its own", () => {
   const { openChanges, settledAfter } = run(delayingChanges(20 * second), add(3), add(4));
   expect(openChanges).toEqual([]);
   expect(settledAfter).toBeGreaterThan(40 * second);

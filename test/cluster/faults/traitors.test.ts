@@ -58,7 +58,7 @@ describe("the checkers find a violation", () => {
     expect(checksOf(runWith(pbft, 4, [twin(0, [3]), twin(1, [3])]))).toContain("agreement");
   });
 
-  test("in PBFT with f+1 liars", simulation, () => {
+  test("in PBFT with f+1 liars", () => {
     expect(checksOf(runWith(pbft, 4, [lie(0), lie(1)]))).toContain("reads");
   });
 
@@ -88,38 +88,34 @@ describe("a correct replica's message that is dropped", () => {
     },
   };
 
-  test("is a violation", simulation, () => {
+  test("is a violation", () => {
     expect(runWith(strict, 4, []).violations).toMatchObject([
       { check: "invariants", detail: expect.stringContaining("of replica 3, which is no traitor") },
     ]);
   });
 
-  test("is reported beside the result where drops are allowed", simulation, () => {
+  test("is reported beside the result where drops are allowed", () => {
     const { violations, unexplainedDrop } = runWith(strict, 4, [], { allowsDrops: true });
     expect(violations).toEqual([]);
     expect(unexplainedDrop).toContain("no status of replica 3 is expected");
   });
 });
 
-test(
-  "a handler that throws after it has journaled something is a violation, even if a traitor has sent the message",
-  simulation,
-  () => {
-    const late = {
-      ...pbft,
-      create(env, effects, options) {
-        const replica = pbft.create(env, effects, options);
-        const onMessage = replica.onMessage.bind(replica);
-        replica.onMessage = (from, message) => {
-          onMessage(from, message);
-          invariant(message.type !== "prePrepare" || env.now < 0.5 * second, "this slot is not expected");
-        };
-        return replica;
-      },
-    };
-    expect(runWith(late, 4, [lie(0)]).violations[0]).toMatchObject({
-      check: "invariants",
-      detail: expect.stringMatching(/journaled .* this slot is not expected/),
-    });
-  },
-);
+test("a handler that throws after it has journaled something is a violation, even if a traitor has sent the message", () => {
+  const late = {
+    ...pbft,
+    create(env, effects, options) {
+      const replica = pbft.create(env, effects, options);
+      const onMessage = replica.onMessage.bind(replica);
+      replica.onMessage = (from, message) => {
+        onMessage(from, message);
+        invariant(message.type !== "prePrepare" || env.now < 0.5 * second, "this slot is not expected");
+      };
+      return replica;
+    },
+  };
+  expect(runWith(late, 4, [lie(0)]).violations[0]).toMatchObject({
+    check: "invariants",
+    detail: expect.stringMatching(/journaled .* this slot is not expected/),
+  });
+});

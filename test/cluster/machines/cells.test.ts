@@ -3,7 +3,6 @@ import { expect, test } from "vitest";
 import { Reader, Writer } from "../../../src/sdk/core/bytes.ts";
 import { writeText } from "../../../src/sdk/core/text.ts";
 import { Cells, hashOf } from "../../../src/cluster/machines/kv/cells.ts";
-import { simulation } from "../../support/kinds.ts";
 
 const readerAt = (key: string): Reader => {
   const writer = new Writer();
@@ -57,7 +56,7 @@ test("what is read is a copy", () => {
   expect(before).toEqual(Uint8Array.of(1, 2));
 });
 
-test("a value that is longer or shorter each time it is put takes bounded room", simulation, () => {
+test("a value that is longer or shorter each time it is put takes bounded room", () => {
   const cells = new Cells();
   const cell = cells.of("a");
   for (let i = 0; i < 100_000; i++) cells.put(cell, new Uint8Array(100 + (i % 100)).fill(i));

@@ -25,7 +25,7 @@ const expectNear = (ms: number, micros: number, what: string): void =>
     Math.max(micros / 1000, 1),
   );
 
-test("every percentile is within three significant digits of the nearest rank, up to an hour", simulation, async () => {
+test("every percentile is within three significant digits of the nearest rank, up to an hour", async () => {
   await fc.assert(
     fc.property(latencies, (all) => {
       const sorted = all.toSorted((a, b) => a - b);

@@ -44,7 +44,7 @@ sampled(it, listPlugins("protocol"), rowsWith("raft", "epaxos", "pbft"))(
   },
 );
 
-it("some seeds start with a minority down, which is back before the end", simulation, () => {
+it("some seeds start with a minority down, which is back before the end", () => {
   const counts = seeds(400).map((seed) => {
     const { steps, replicas } = caseOf(seed);
     const { length } = steps.filter(({ inWarmup, fault }) => inWarmup && fault.type === "crash");

@@ -35,7 +35,7 @@ const configurationsOf = ({ replicas, spares = 0, steps }: FuzzCase): ReadonlySe
 };
 
 describe("a case", () => {
-  test("changes members in half of all runs, and is drawn as ever in the others", simulation, () => {
+  test("changes members in half of all runs, and is drawn as ever in the others", () => {
     expect(changing.length).toBeGreaterThan(200);
     expect(changing.length).toBeLessThan(400);
     for (const drawn of cases.filter((each) => !changing.includes(each))) expect(drawn).toEqual(caseOf(drawn.seed));

@@ -70,7 +70,7 @@ test("a campaign has both modes, and narrow links meet partitions and transactio
   expect(runs.some(({ mode, partitions = 1 }) => mode === "narrow" && partitions > 1)).toBe(true);
 });
 
-test("on narrow links, the clients of some seeds ask the leader", simulation, async () => {
+test("on narrow links, the clients of some seeds ask the leader", async () => {
   const subject = { ...strict, protocol: await loadProtocol(frugal.protocol) };
   const cases = seeds.map((each) => timedCaseOf(subject, each, { mode: "narrow", faults: [], commands: 2 }));
   const forwards = (ask: FuzzCase["ask"]): number => {

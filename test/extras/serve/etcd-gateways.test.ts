@@ -11,7 +11,6 @@ import { servicesOf } from "../../../src/extras/serve/etcd/services.ts";
 import { EtcdStore } from "../../../src/extras/serve/etcd/store.ts";
 import { WatchStream } from "../../../src/extras/serve/etcd/watch-stream.ts";
 import { liveEnv } from "../../../src/extras/serve/gateway/env.ts";
-import { simulation } from "../../support/kinds.ts";
 
 /** The gateways' time passes only while a test lets it. */
 const env = { ...liveEnv, now: () => Date.now(), sleep: (ms) => new Promise((resolve) => setTimeout(resolve, ms)) };
@@ -188,7 +187,7 @@ describe("a lock", () => {
   });
 });
 
-test("observers are refused when their copies of the leader's value are too large together", simulation, async () => {
+test("observers are refused when their copies of the leader's value are too large together", async () => {
   const { a } = await newWorld();
   const { signal } = new AbortController();
   await a.elections.campaign("e", "1", new Uint8Array(2 ** 23), signal);

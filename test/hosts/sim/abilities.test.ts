@@ -24,20 +24,20 @@ const partners = (run) => {
   };
 };
 
-test("clients ask where they are directed, and another replica answers", simulation, () => {
+test("clients ask where they are directed, and another replica answers", () => {
   const { asked, answering } = partners({ options: { order: "1,2,0" } });
   expect([asked, answering]).toEqual([new Set([1]), new Set([0])]);
 });
 
 describe("a witness", () => {
-  test("is never asked, and no checker misses its state", simulation, () => {
+  test("is never asked, and no checker misses its state", () => {
     // Local reads go to the nearest replica.
     const { outcome, asked } = partners({ options: { witnesses: "1", order: "1,0" }, mixed: {}, readBy: "local" });
     expect(asked).toEqual(new Set([0, 1]));
     expect(outcome).toMatchObject({ violations: [], undecided: ["leaders"], unknown: 0 });
   });
 
-  test("that is not declared is missed", simulation, () => {
+  test("that is not declared is missed", () => {
     const { violations } = simulateProtocol(
       { ...chain, witnesses: undefined },
       { ...short, options: { witnesses: "1" } },

@@ -59,7 +59,7 @@ describe("one replica alone", () => {
     },
   );
 
-  test("sleeps when it has nothing to do, and that is no work", simulation, () => {
+  test("sleeps when it has nothing to do, and that is no work", () => {
     expect(costly({ wake: 30, turn: 20 }, { ...alone, clientsPerSite: 1 }).response).toMatchObject({
       min: 0.05,
       max: 0.05,

@@ -98,7 +98,7 @@ describe("a disk", () => {
     expect(heard.filter(({ life }) => life > 0)).toEqual([]);
   });
 
-  test("that is instant, too; without a record nothing happens", simulation, () => {
+  test("that is instant, too; without a record nothing happens", () => {
     const steps = [{ at: 10 * millisecond, fault: { type: "crashBeforeSync", replica: 0 } }] as const;
     const run = (clientsPerSite: number) =>
       simulateProtocol(createScribe(1), {

@@ -6,7 +6,6 @@ import { Layout } from "../../../src/cluster/group/layout.ts";
 import { Network } from "../../../src/hosts/sim/network.ts";
 import type { Topology } from "../../../src/cluster/network/topology.ts";
 import { evenTopology } from "paxbench/testing";
-import { simulation } from "../../support/kinds.ts";
 
 const skewed: Topology = {
   name: "skewed",
@@ -27,7 +26,7 @@ const networkOf = (topology: Topology, jitter = 0): Network =>
   );
 
 describe("a link", () => {
-  test("keeps its order, and is late by at most the jitter of some message before", simulation, async () => {
+  test("keeps its order, and is late by at most the jitter of some message before", async () => {
     const sends = fc.array(fc.nat({ max: 3000 }), { minLength: 2, maxLength: 50 });
     await fc.assert(
       fc.property(sends, fc.nat({ max: 20_000 }), fc.integer(), (gaps, jitter, seed) => {

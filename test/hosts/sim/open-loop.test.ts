@@ -41,7 +41,7 @@ test("requests arrive at the rate asked for, never late in virtual time, and the
   expect(checkLinearizability(history.operations, kv).linearizable).toBe(true);
 });
 
-test("a stall: what a closed loop would have shown hides it", simulation, () => {
+test("a stall: what a closed loop would have shown hides it", () => {
   const { response, coordinated, violations } = outcomeOf({ scenario: stall });
   // A third of the requests of a fifth of the time waits, but of each client one.
   expect(response.p95).toBeGreaterThan(300);
@@ -62,13 +62,13 @@ test("beyond the bound requests are dropped, and counted", () => {
   );
 });
 
-test("the same seed is the same run", simulation, () => {
+test("the same seed is the same run", () => {
   const short: TestRun = { duration: second / 2, scenario: null };
   expect(outcomeOf(short)).toEqual(outcomeOf(short));
   expect(outcomeOf({ ...short, seed: 2 }).counts).not.toEqual(outcomeOf(short).counts);
 });
 
-test("without an answer in time, every session of a client need not find out by itself", simulation, () => {
+test("without an answer in time, every session of a client need not find out by itself", () => {
   const pause = once(100 * millisecond, { type: "pause", replica: 2, for: 60 * second });
   const { counts, response } = outcomeOf({ scenario: pause, requestTimeout: second / 2 });
   // Of two clients of three: what arrived there until the first timeout, and no more.

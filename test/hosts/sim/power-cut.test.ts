@@ -47,12 +47,12 @@ describe("a power cut of all", () => {
   });
 });
 
-test("the end of all processes leaves what was written", simulation, () => {
+test("the end of all processes leaves what was written", () => {
   for (const kind of ["life", "journal"] as const)
     expect(run(kind, crashOfAll())).toMatchObject({ violations: [], undecided: [] });
 });
 
-test("a replica whose journal is damaged says where and stays down; the others serve", simulation, () => {
+test("a replica whose journal is damaged says where and stays down; the others serve", () => {
   const steps = [
     { at: second / 2, fault: { type: "damage", replica: 1 } },
     { at: second, fault: { type: "restart", replica: "all" } },
@@ -69,14 +69,14 @@ test("a replica whose journal is damaged says where and stays down; the others s
   expect(executedCommands.map((count) => count !== null)).toEqual([true, false, true]);
 });
 
-test("a single replica that lost what it answered for is named", simulation, () => {
+test("a single replica that lost what it answered for is named", () => {
   const { violations } = run("life", { type: "crash", replica: 0, unsynced: "lost" });
   expect(violations.map(({ detail }) => detail)).toEqual([
     expect.stringMatching(/^replica 0 lost acknowledged writes, and did not get them back: with --durability wal /),
   ]);
 });
 
-test("what was broken before a power cut stays what it was", simulation, () => {
+test("what was broken before a power cut stays what it was", () => {
   const usurped = {
     ...raft,
     create: (

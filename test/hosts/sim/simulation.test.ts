@@ -77,23 +77,19 @@ describe("a run", () => {
     expect([recorder.counts.completed, unknown]).toEqual([2000, 0]);
   });
 
-  test(
-    "has no event for the deadline of a request that was answered before: two a request, its way there and back",
-    simulation,
-    () => {
-      const { recorder, events } = outcomeOf("none", {
-        replicas: 1,
-        clientsPerSite: 2,
-        warmup: 0,
-        duration: second / 4,
-        shortestTurn: 100,
-        requestTimeout: second / 20,
-      });
-      expect(events / recorder.counts.completed).toBeLessThan(2.1);
-    },
-  );
+  test("has no event for the deadline of a request that was answered before: two a request, its way there and back", () => {
+    const { recorder, events } = outcomeOf("none", {
+      replicas: 1,
+      clientsPerSite: 2,
+      warmup: 0,
+      duration: second / 4,
+      shortestTurn: 100,
+      requestTimeout: second / 20,
+    });
+    expect(events / recorder.counts.completed).toBeLessThan(2.1);
+  });
 
-  test("ends a pause that would outlast it", simulation, () => {
+  test("ends a pause that would outlast it", () => {
     const steps = [{ at: second / 10, fault: { type: "pause", replica: 2, for: 1000 * second } }] as const;
     const { violations, undecided, unknown } = outcomeOf("none", { scenario: { name: "long", steps } });
     expect([violations, undecided, unknown]).toEqual([[], [], 0]);
@@ -126,7 +122,7 @@ describe("a run", () => {
 });
 
 describe("a protocol that breaks the rules is caught", () => {
-  test("different orders: by key, position and the two replicas", simulation, () => {
+  test("different orders: by key, position and the two replicas", () => {
     const violation = firstOf("swaps pairs", { conflict: 1 });
     expect(violation?.check).toBe("ledger");
     expect(violation?.detail).toMatch(
@@ -142,7 +138,7 @@ describe("a protocol that breaks the rules is caught", () => {
     expect(violations.filter(({ check }) => check === "exactlyOnce")).toHaveLength(10);
   });
 
-  test("its own invariant: by replica, time and rule; that replica stops there, the run goes on", simulation, () => {
+  test("its own invariant: by replica, time and rule; that replica stops there, the run goes on", () => {
     const outcome = outcomeOf("breaks its invariant");
     expect(outcome.violations).toHaveLength(1);
     expect(outcome.violations[0]?.check).toBe("invariants");
@@ -157,17 +153,13 @@ describe("a protocol that breaks the rules is caught", () => {
     expect(violation?.detail).toMatch(/^key "shared-key" position 9: replica 2 executed .* but replica \d executed/);
   });
 
-  test(
-    "a decision that is another than others': by position and the two commands, though all execute the same",
-    simulation,
-    () => {
-      const { violations } = outcomeOf("decides otherwise");
-      expect(new Set(violations.map(({ check }) => check))).toEqual(new Set(["agreement"]));
-      expect(violations[0]?.detail).toMatch(
-        /^position \d+: replica 2 decided no-op, but replica \d decided \d\.\d+ there before$/,
-      );
-    },
-  );
+  test("a decision that is another than others': by position and the two commands, though all execute the same", () => {
+    const { violations } = outcomeOf("decides otherwise");
+    expect(new Set(violations.map(({ check }) => check))).toEqual(new Set(["agreement"]));
+    expect(violations[0]?.detail).toMatch(
+      /^position \d+: replica 2 decided no-op, but replica \d decided \d\.\d+ there before$/,
+    );
+  });
 
   test("two leaders of one ballot", () => {
     expect(outcomeOf("leads as well").violations).toEqual([
@@ -175,7 +167,7 @@ describe("a protocol that breaks the rules is caught", () => {
     ]);
   });
 
-  test("a write that everybody forgets, though all end alike: by its request", simulation, () => {
+  test("a write that everybody forgets, though all end alike: by its request", () => {
     const crashes = [0, 1, 2].flatMap((replica) => [
       { at: second, fault: { type: "crash", replica } } as const,
       { at: 2 * second, fault: { type: "restart", replica } } as const,
@@ -191,7 +183,7 @@ describe("a protocol that breaks the rules is caught", () => {
     expect(lost[0]?.detail).toBe("replica 0 ended without request 0.0, which was acknowledged");
   });
 
-  test("but not a replica that nobody is left to bring up to date: what it lacks is not lost", simulation, () => {
+  test("but not a replica that nobody is left to bring up to date: what it lacks is not lost", () => {
     const steps = [0, 1].map((replica) => ({ at: second, fault: { type: "crash", replica } }) as const);
     const { violations, undecided, unknown } = outcomeOf("none", {
       jitter: 5 * millisecond,
@@ -202,7 +194,7 @@ describe("a protocol that breaks the rules is caught", () => {
     expect(unknown).toBeGreaterThan(0);
   });
 
-  test("a state that stays behind: by the replicas that differ", simulation, () => {
+  test("a state that stays behind: by the replicas that differ", () => {
     const { violations, undecided } = outcomeOf("executes nothing");
     expect(violations).toHaveLength(1);
     expect(violations[0]?.check).toBe("converged");
@@ -212,7 +204,7 @@ describe("a protocol that breaks the rules is caught", () => {
     );
   });
 
-  test("requests that nobody answers: they count as unknown when the drain gives up", simulation, () => {
+  test("requests that nobody answers: they count as unknown when the drain gives up", () => {
     const { unknown, violations, recorder } = outcomeOf("never replies", {
       replicas: 3,
       clientsPerSite: 4,
@@ -224,7 +216,7 @@ describe("a protocol that breaks the rules is caught", () => {
     expect(recorder.histogram("response", 1).totalCount).toBeGreaterThan(0);
   });
 
-  test("requests that every replica rejects have failed: a definite no", simulation, () => {
+  test("requests that every replica rejects have failed: a definite no", () => {
     expect(refusing()).toEqual({
       failed: 6,
       unknown: 0,

@@ -3,7 +3,6 @@ import { simulateProtocol } from "paxbench/testing";
 import { expect, test } from "vitest";
 import raft from "../../../protocols/raft/index.ts";
 import { Journal } from "../../../src/hosts/sim/journal.ts";
-import { simulation } from "../../support/kinds.ts";
 
 /** Returns the outcome, and the types of the records that replica 1 finds when it restarts at 500 ms. */
 const run = (steps, given = {}) => {
@@ -26,7 +25,7 @@ const run = (steps, given = {}) => {
 };
 const snapshot = { type: "snapshot", replica: 1 };
 
-test("a replica restarts from the journal that the step has compacted", simulation, () => {
+test("a replica restarts from the journal that the step has compacted", () => {
   const { restored, maintenance } = run([[390, snapshot]], { sync: millisecond });
   expect(maintenance).toMatchObject([{ done: true, from: 390_000, to: 390_000 }]);
   expect(maintenance[0].bytes).toBeGreaterThan(100);

@@ -6,7 +6,6 @@ import { noop } from "paxbench";
 import { describe, expect, test } from "vitest";
 import { commitAt, messagesOf, namesOf, newCluster, notesOf, receivers, recordsOf, writeOf } from "./support.ts";
 import { Stage } from "./stage.ts";
-import { simulation } from "../../support/kinds.ts";
 
 /** Replica 1 has proposed y, and lost it in a crash. Only the last replica knows it. */
 const forgotten = (replicas: number): Stage => {
@@ -30,7 +29,7 @@ describe("a command leader has forgotten y, and is in the fast quorum of x", () 
     expect(stage.finish()).toBe(null);
   });
 
-  test("of five, with it down again", simulation, () => {
+  test("of five, with it down again", () => {
     const stage = forgotten(5);
     const x = stage.propose(0, [1, 2], { peers: [1, 2], until: "commit" });
     stage.recover(2, x, { peers: [3, 4] });

@@ -253,7 +253,7 @@ describe("learn", () => {
     expect(cluster.executed(1)).toEqual(cluster.executed(0));
   });
 
-  test("a peer's commits beyond instances that are committed nowhere are learned a sweep later", simulation, () => {
+  test("a peer's commits beyond instances that are committed nowhere are learned a sweep later", () => {
     const cluster = newCluster(3);
     commitMany(cluster, 0, [...range(2, 500), ...range(502, 1000)]);
     cluster.link(1, 0, true);

@@ -13,7 +13,6 @@ import {
   sweep,
   writeOf,
 } from "./support.ts";
-import { simulation } from "../../support/kinds.ts";
 
 const key = 7;
 
@@ -171,42 +170,38 @@ describe("what waits for the journal", () => {
   });
 });
 
-test(
-  "a replica starts again, and catches up, though it has accepted a no-op before what it had executed",
-  simulation,
-  () => {
-    const cluster = newCluster(5, { trim: "1" });
-    cluster.request(0, key);
-    cluster.deliver({ from: 0, to: 1, type: "preAccept" }); // 0.1 is known to replica 1 alone
-    cluster.drop();
-    cluster.request(0, 8);
-    cluster.deliverAll();
-    cluster.request(1, 8);
-    cluster.deliverAll(); // 1.1 comes after 0.2, and has nothing to do with 0.1
-    expect(cluster.executed(1)).toHaveLength(2);
+test("a replica starts again, and catches up, though it has accepted a no-op before what it had executed", () => {
+  const cluster = newCluster(5, { trim: "1" });
+  cluster.request(0, key);
+  cluster.deliver({ from: 0, to: 1, type: "preAccept" }); // 0.1 is known to replica 1 alone
+  cluster.drop();
+  cluster.request(0, 8);
+  cluster.deliverAll();
+  cluster.request(1, 8);
+  cluster.deliverAll(); // 1.1 comes after 0.2, and has nothing to do with 0.1
+  expect(cluster.executed(1)).toHaveLength(2);
 
-    recoverBy(cluster, 3, 0, 1);
-    for (const to of [0, 1]) cluster.drop({ type: "prepare", to });
-    cluster.deliverAll({ type: "prepare" });
-    cluster.deliverAll({ type: "prepareOk" });
-    cluster.drop({ type: "accept" });
-    // This asks all replicas again, so replica 1 accepts the no-op too.
-    sweep(cluster, 3);
-    cluster.drop({ type: "learn" });
-    cluster.deliverAll({ type: "accept" });
-    cluster.deliverAll({ type: "acceptOk" });
-    cluster.drop({ type: "commit", to: 1 });
-    cluster.deliverAll({ type: "commit" });
-    cluster.drop({ type: "preAccept" });
-    // Every replica has executed 1.1.
-    cluster.deliverAll({ type: "executed" });
-    // The next command gets that into the journal.
-    cluster.request(1, 9);
-    for (const type of ["preAccept", "preAcceptOk", "commit"] as const) cluster.deliverAll({ type });
+  recoverBy(cluster, 3, 0, 1);
+  for (const to of [0, 1]) cluster.drop({ type: "prepare", to });
+  cluster.deliverAll({ type: "prepare" });
+  cluster.deliverAll({ type: "prepareOk" });
+  cluster.drop({ type: "accept" });
+  // This asks all replicas again, so replica 1 accepts the no-op too.
+  sweep(cluster, 3);
+  cluster.drop({ type: "learn" });
+  cluster.deliverAll({ type: "accept" });
+  cluster.deliverAll({ type: "acceptOk" });
+  cluster.drop({ type: "commit", to: 1 });
+  cluster.deliverAll({ type: "commit" });
+  cluster.drop({ type: "preAccept" });
+  // Every replica has executed 1.1.
+  cluster.deliverAll({ type: "executed" });
+  // The next command gets that into the journal.
+  cluster.request(1, 9);
+  for (const type of ["preAccept", "preAcceptOk", "commit"] as const) cluster.deliverAll({ type });
 
-    cluster.crash(1);
-    cluster.restart(1);
-    settle(cluster, 2);
-    expect(cluster.executed(1).toSorted()).toEqual(cluster.executed(3).toSorted());
-  },
-);
+  cluster.crash(1);
+  cluster.restart(1);
+  settle(cluster, 2);
+  expect(cluster.executed(1).toSorted()).toEqual(cluster.executed(3).toSorted());
+});

@@ -95,7 +95,7 @@ describe("schedules in which implementations went wrong", () => {
     }
   });
 
-  test("three ballots of one instance, votes of two of them left (Sutra's counter-example)", simulation, () => {
+  test("three ballots of one instance, votes of two of them left (Sutra's counter-example)", () => {
     const cluster = newCluster(3);
     cluster.request(2, key);
     cluster.drop();
@@ -143,24 +143,20 @@ describe("schedules in which implementations went wrong", () => {
     });
   });
 
-  test(
-    "two interfering commands each have one surviving vote: both are recovered, and one depends on the other",
-    simulation,
-    () => {
-      const cluster = newCluster(5);
-      for (const peer of [0, 1]) cluster.link(4, peer, false);
-      cluster.request(0, key);
-      cluster.deliver({ to: 1, type: "preAccept" });
-      cluster.request(4, key);
-      cluster.deliver({ to: 3, type: "preAccept" });
-      cluster.drop();
-      cluster.crash(0);
-      cluster.crash(4);
-      cluster.request(2, key);
-      settle(cluster);
-      expect(outcomeOf(cluster)).toEqual({ contradictions: [], alike: true, executed: 3 });
-    },
-  );
+  test("two interfering commands each have one surviving vote: both are recovered, and one depends on the other", () => {
+    const cluster = newCluster(5);
+    for (const peer of [0, 1]) cluster.link(4, peer, false);
+    cluster.request(0, key);
+    cluster.deliver({ to: 1, type: "preAccept" });
+    cluster.request(4, key);
+    cluster.deliver({ to: 3, type: "preAccept" });
+    cluster.drop();
+    cluster.crash(0);
+    cluster.crash(4);
+    cluster.request(2, key);
+    settle(cluster);
+    expect(outcomeOf(cluster)).toEqual({ contradictions: [], alike: true, executed: 3 });
+  });
 
   test("a committed rival that the rest of the fast quorum would have known makes recovery give up the reply that it found", () => {
     const cluster = newCluster(5);

@@ -2,7 +2,6 @@
 import { describe, expect, test } from "vitest";
 import { compactCommand } from "../../../src/sdk/kit/instances/commands.ts";
 import { inject, messagesOf, newCluster, settle, sweep, type EPaxosCluster } from "./support.ts";
-import { simulation } from "../../support/kinds.ts";
 
 const [earlyKey, key, otherKey] = [6, 7, 8];
 
@@ -31,7 +30,7 @@ const expectAlike = (cluster: EPaxosCluster): void => {
 };
 
 describe("a replica that is left behind", () => {
-  test("gets a snapshot and continues like the others, also after a restart", simulation, () => {
+  test("gets a snapshot and continues like the others, also after a restart", () => {
     const cluster = leftBehind();
     settle(cluster, 4);
     expectAlike(cluster);
@@ -43,7 +42,7 @@ describe("a replica that is left behind", () => {
     expectAlike(cluster);
   });
 
-  test("gets no snapshot until the sender has executed everything that it has", simulation, () => {
+  test("gets no snapshot until the sender has executed everything that it has", () => {
     const cluster = leftBehind(undefined, "hold"); // This rule executes an instance beyond a gap in its leader's log.
     // Known to replicas 1 and 2 alone.
     cluster.link(1, 0, false);
@@ -65,28 +64,24 @@ describe("a replica that is left behind", () => {
     expectAlike(cluster);
   });
 
-  test(
-    "with pruning, gets no snapshot from a sender that lacks a command of its own which it has executed",
-    simulation,
-    () => {
-      const cluster = leftBehind();
-      sweep(cluster, 2);
-      cluster.deliverAll();
-      const own = cluster.request(2, otherKey);
-      cluster.deliverAll({ from: 2, to: 0 });
-      cluster.deliverAll({ from: 0, to: 2 });
-      expect(cluster.drop({ type: "commit" })).toBe(2);
-      expect(cluster.incarnations[2]!.executed).toContainEqual(own);
-      sweep(cluster, 2);
-      expect(messagesOf(cluster, "askState")).not.toEqual([]);
-      cluster.deliverAll({ type: "askState" });
-      expect(messagesOf(cluster, "snapshotPart")).toEqual([]);
-      settle(cluster, 6);
-      expectAlike(cluster);
-    },
-  );
+  test("with pruning, gets no snapshot from a sender that lacks a command of its own which it has executed", () => {
+    const cluster = leftBehind();
+    sweep(cluster, 2);
+    cluster.deliverAll();
+    const own = cluster.request(2, otherKey);
+    cluster.deliverAll({ from: 2, to: 0 });
+    cluster.deliverAll({ from: 0, to: 2 });
+    expect(cluster.drop({ type: "commit" })).toBe(2);
+    expect(cluster.incarnations[2]!.executed).toContainEqual(own);
+    sweep(cluster, 2);
+    expect(messagesOf(cluster, "askState")).not.toEqual([]);
+    cluster.deliverAll({ type: "askState" });
+    expect(messagesOf(cluster, "snapshotPart")).toEqual([]);
+    settle(cluster, 6);
+    expectAlike(cluster);
+  });
 
-  test("reports what it executes when it stops waiting for a snapshot, although no commit follows", simulation, () => {
+  test("reports what it executes when it stops waiting for a snapshot, although no commit follows", () => {
     const cluster = leftBehind();
     for (let i = 0; i < 2; i++) {
       sweep(cluster, 2);
@@ -115,7 +110,7 @@ describe("a replica that is left behind", () => {
   });
 });
 
-test("two remaining replicas never each lack what the other has compacted away", simulation, () => {
+test("two remaining replicas never each lack what the other has compacted away", () => {
   const cluster = leftBehind();
   /** Commits commands of `leader` with `voter`. No other replica learns the outcome. */
   const commit = (leader: number, voter: number, of: number, count: number, told: boolean): void => {

@@ -3,28 +3,23 @@ import { noop } from "paxbench";
 import { expect, test } from "vitest";
 import { around, namesOf, types } from "../stage.ts";
 import { newCluster, suggested, suspect } from "./support.ts";
-import { simulation } from "../../support/kinds.ts";
 
-test(
-  "all wait for a crashed replica until it is suspected; from then on its slots are revoked ahead",
-  simulation,
-  () => {
-    const cluster = newCluster();
-    cluster.crash(0);
-    const commands = [cluster.request(1, 1)];
-    cluster.run(500);
-    expect(cluster.orders).toEqual([[]]);
-    cluster.run(1000);
-    // More turns than the first revocation covers.
-    while (commands.length < 300) {
-      commands.push(cluster.request(2, 1));
-      cluster.settle(types("prepare"));
-      expect(cluster.incarnations[2]!.executed).toHaveLength(commands.length);
-      cluster.settle();
-    }
-    expect(cluster.orders).toEqual([namesOf(...commands)]);
-  },
-);
+test("all wait for a crashed replica until it is suspected; from then on its slots are revoked ahead", () => {
+  const cluster = newCluster();
+  cluster.crash(0);
+  const commands = [cluster.request(1, 1)];
+  cluster.run(500);
+  expect(cluster.orders).toEqual([[]]);
+  cluster.run(1000);
+  // More turns than the first revocation covers.
+  while (commands.length < 300) {
+    commands.push(cluster.request(2, 1));
+    cluster.settle(types("prepare"));
+    expect(cluster.incarnations[2]!.executed).toHaveLength(commands.length);
+    cluster.settle();
+  }
+  expect(cluster.orders).toEqual([namesOf(...commands)]);
+});
 
 test("a revocation keeps a command of which the owner alone knows that it is chosen", () => {
   const cluster = newCluster();
@@ -112,7 +107,7 @@ test("an owner that another replica reaches is not revoked", () => {
   expect(cluster.incarnations[2]!.journal.map(({ type }) => type)).not.toContain("promise");
 });
 
-test("a revocation in several parts goes on when its owner is heard again", simulation, () => {
+test("a revocation in several parts goes on when its owner is heard again", () => {
   const cluster = newCluster();
   const commands = Array.from({ length: 12 }, () => cluster.request(0, 1, { bytes: 300_000 }));
   cluster.settleLosing(types("accept"));

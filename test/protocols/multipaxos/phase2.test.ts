@@ -226,19 +226,15 @@ describe("a follower that takes nothing", () => {
 });
 
 describe("the window", () => {
-  test(
-    "holds a limited number of undecided slots; waiting commands enter as slots are decided, in order",
-    simulation,
-    () => {
-      const cluster = full();
-      const waiting = [1, 2, 3].map((key) => nameOf(cluster.request(0, key, { bytes: windowBytes })));
-      expect(messagesOf(cluster, "accept", 0, 1)).toHaveLength(maxInFlight);
-      cluster.drop();
-      accept(cluster, 0, 1);
-      accept(cluster, 1, 1);
-      expect(proposals(cluster, 0, 1)).toEqual([`${maxInFlight}: ${waiting[0]}`, `${maxInFlight + 1}: ${waiting[1]}`]);
-    },
-  );
+  test("holds a limited number of undecided slots; waiting commands enter as slots are decided, in order", () => {
+    const cluster = full();
+    const waiting = [1, 2, 3].map((key) => nameOf(cluster.request(0, key, { bytes: windowBytes })));
+    expect(messagesOf(cluster, "accept", 0, 1)).toHaveLength(maxInFlight);
+    cluster.drop();
+    accept(cluster, 0, 1);
+    accept(cluster, 1, 1);
+    expect(proposals(cluster, 0, 1)).toEqual([`${maxInFlight}: ${waiting[0]}`, `${maxInFlight + 1}: ${waiting[1]}`]);
+  });
 
   test("is also for what a new leader has to finish: clients wait until there is room", simulation, () => {
     const cluster = full();

@@ -264,7 +264,7 @@ describe("log migration", () => {
     expect(cluster.executed(3)).toEqual(cluster.executed(0));
   });
 
-  test("asks the donors that the user names, and no others", simulation, () => {
+  test("asks the donors that the user names, and no others", () => {
     const cluster = filled({ donors: "1,2" });
     cluster.change(0, firstReplicas(4));
     const asked = new Set<ReplicaId>();
@@ -287,7 +287,7 @@ describe("log migration", () => {
     expect(cluster.executed(3)).toEqual(cluster.executed(0));
   });
 
-  test("comes before everything else: until then a learner is in no configuration", simulation, () => {
+  test("comes before everything else: until then a learner is in no configuration", () => {
     const cluster = filled();
     const stopSign = cluster.change(1, firstReplicas(4));
     const { journal, replica } = cluster.incarnations[3]!;

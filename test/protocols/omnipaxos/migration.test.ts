@@ -5,7 +5,6 @@ import { lowestBallotOf } from "../../../protocols/omnipaxos/configuration.ts";
 import omnipaxos from "../../../protocols/omnipaxos/index.ts";
 import { LogFetch } from "../../../protocols/omnipaxos/log-fetch.ts";
 import { around, namesOf, Stage, types } from "../stage.ts";
-import { simulation } from "../../support/kinds.ts";
 
 test("a part that never arrives is asked for again, though its donor goes on sending later ones", () => {
   const cluster = new Stage(omnipaxos, 4, { donors: "1", trim: "1000" }, 3);
@@ -16,7 +15,7 @@ test("a part that never arrives is asked for again, though its donor goes on sen
   expect(cluster.executed(0)).toContain(namesOf(change)[0]);
 });
 
-test("a change that is asked for during a partition completes under load once the partition heals", simulation, () => {
+test("a change that is asked for during a partition completes under load once the partition heals", () => {
   const steps = [
     { at: second, fault: { type: "only", pairs: [[1, 2]] } },
     { at: 2 * second, fault: { type: "members", members: [0, 1, 2, 3] } },

@@ -58,7 +58,7 @@ test("a primary cannot starve a client by keeping each backup behind a checkpoin
   expect(cluster.requestsAt(3)).toContain(99);
 });
 
-test("a traitor that offers a state most often is not the only one that is asked for it", simulation, () => {
+test("a traitor that offers a state most often is not the only one that is asked for it", () => {
   const cluster = withLaggard();
   const asked = [];
   for (let ticks = 0; ticks < 250; ticks++) {

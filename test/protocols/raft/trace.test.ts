@@ -2,9 +2,8 @@ import { expect, test } from "vitest";
 import raft from "../../../protocols/raft/index.ts";
 import { traceOf } from "paxbench/testing";
 import { plain } from "./support.ts";
-import { simulation } from "../../support/kinds.ts";
 
-test("start-up, the no-op of term 1, a follower's command: every message, round trip 20 ms", simulation, () => {
+test("start-up, the no-op of term 1, a follower's command: every message, round trip 20 ms", () => {
   const trace = traceOf(raft, { replicas: 3, clientsPerSite: 1, seed: 145, options: plain }, 17);
   expect(trace.join("\n")).toMatchInlineSnapshot(`
     "0 0→1 requestVote {"term":1,"lastLogIndex":0,"lastLogTerm":0,"transfer":false}

@@ -14,7 +14,7 @@ const propose = (clocks: Clocks, command: Command, leader: number, number: numbe
   return timestamp;
 };
 
-test("a key that is forgotten keeps its clock and its attached instances", simulation, () => {
+test("a key that is forgotten keeps its clock and its attached instances", () => {
   const random = createRandom(1, "clocks");
   const clocks = new Clocks(3);
   const promised = Array.from({ length: 200 }, () => ({ clock: 0, attached: [0, 0, 0] }));
@@ -36,7 +36,7 @@ test("a key that is forgotten keeps its clock and its attached instances", simul
   expect(broken).toEqual([]);
 });
 
-test("a key keeps its clock if its own lookup ends a full generation", simulation, () => {
+test("a key keeps its clock if its own lookup ends a full generation", () => {
   const clocks = new Clocks(3);
   const promised = propose(clocks, commandOn([0]), 0, 1, 100);
   clocks.forgetIdleKeys();

@@ -36,22 +36,18 @@ const rowsOf = (...all) =>
     .tables.find(({ name }) => name === "probes-by-conflict")
     .rows.map((row) => [row[0], row[2], row[4]].map(({ values }) => values[0]));
 
-test(
-  "a sweep has a table of the probes that it reached, in which a run without counts has no value",
-  simulation,
-  () => {
-    const [low, high] = runsOf(0);
-    const runs = [
-      { ...low, probes: { never: 0 } },
-      { ...high, probes: { never: 0, slow: high.completed / 2 } },
-    ];
-    expect(rowsOf(...runs, ...runsOf(1))).toEqual([
-      [0.1, "slow", 0],
-      [0.5, "slow", 0.5],
-    ]);
-    expect(rowsOf(low, runs[1])[0]).toEqual([0.1, "slow", null]);
-  },
-);
+test("a sweep has a table of the probes that it reached, in which a run without counts has no value", () => {
+  const [low, high] = runsOf(0);
+  const runs = [
+    { ...low, probes: { never: 0 } },
+    { ...high, probes: { never: 0, slow: high.completed / 2 } },
+  ];
+  expect(rowsOf(...runs, ...runsOf(1))).toEqual([
+    [0.1, "slow", 0],
+    [0.5, "slow", 0.5],
+  ]);
+  expect(rowsOf(low, runs[1])[0]).toEqual([0.1, "slow", null]);
+});
 
 /** Gives these runs a flat weighted curve, at a latency that tells their point and their seed. */
 const withSiteCurves = (result, has = (_run) => true) => {
@@ -64,7 +60,7 @@ const withSiteCurves = (result, has = (_run) => true) => {
   return specIn(sourceOf(result, [...pooled, ...weighted]), "latency-cdf-by-conflict");
 };
 
-test("a sweep has a panel for each point, with the median of the repeats' weighted distributions", simulation, () => {
+test("a sweep has a panel for each point, with the median of the repeats' weighted distributions", () => {
   const spec = withSiteCurves(sweepOf(runsOf(0, [1, 2, 3]), runsOf(1, [1, 2, 3])));
   expect(spec.usermeta.title).toContain("sites weighted equally");
   expect(new Set(spec.data.values.map(({ panel, ms }) => `${panel}: ${Math.round(ms)}`))).toEqual(

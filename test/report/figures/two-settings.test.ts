@@ -91,7 +91,7 @@ test("no protocol has the colour of a value", () => {
   for (let index = 0; index < 12; index++) expect(valueColours).not.toContain(styleOf(index).colour);
 });
 
-test("the map of winners has words in the typed order from the top", simulation, () => {
+test("the map of winners has words in the typed order from the top", () => {
   const { spec } = figureOf(swept(["mix", "replicas"], [0, 1]), "winners-throughput-by-replicas");
   expect(spec.vconcat[0].encoding.y.scale.domain).toEqual(values.mix);
 });

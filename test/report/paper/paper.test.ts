@@ -142,15 +142,11 @@ const repeats = (conflict) =>
     [0, 1].map((id) => run(id, { seed, repeat: seed, varied: { conflict }, throughputOpsPerSec: rate + 10 * id })),
   );
 
-test(
-  "the table of an answer has its numbers in line and the best in bold, and its caption gives no advice",
-  simulation,
-  () => {
-    const runs = [83.7, 123].map((throughputOpsPerSec, id) => run(id, { throughputOpsPerSec }));
-    const latex = latexOf({ ...gridOf(tableOf(runs)), name: "x", title: "" }, "x", ["Title"]);
-    expect(latex).toContain("{@{}lr@{}}");
-    expect(latex).toContain(String.raw`Protocol B & {\fontseries{b}\selectfont 123}\phantom{.0} \\`);
-    const { caption } = tableOf([0, 1].flatMap(repeats));
-    expect(caption.at(-1)).toBe("~ marks a value that is too close to call against the best");
-  },
-);
+test("the table of an answer has its numbers in line and the best in bold, and its caption gives no advice", () => {
+  const runs = [83.7, 123].map((throughputOpsPerSec, id) => run(id, { throughputOpsPerSec }));
+  const latex = latexOf({ ...gridOf(tableOf(runs)), name: "x", title: "" }, "x", ["Title"]);
+  expect(latex).toContain("{@{}lr@{}}");
+  expect(latex).toContain(String.raw`Protocol B & {\fontseries{b}\selectfont 123}\phantom{.0} \\`);
+  const { caption } = tableOf([0, 1].flatMap(repeats));
+  expect(caption.at(-1)).toBe("~ marks a value that is too close to call against the best");
+});

@@ -32,7 +32,7 @@ const pointsIn = (spec: TopLevelSpec) =>
 const isThroughput = ({ name }) => name === "throughput-by-conflict";
 
 describe("figures of a sweep", () => {
-  test("each measure over the first number that varies; fast path only of those that have one", simulation, () => {
+  test("each measure over the first number that varies; fast path only of those that have one", () => {
     const drawn = figuresOf(sourceOf(swept([conflict], byConflict), []));
     expect(drawn.map(({ name }) => name)).toEqual([
       "site-mean-mean-by-conflict",
@@ -89,7 +89,7 @@ describe("figures of a sweep", () => {
     expect(new Set(pointsIn(spec).map(({ series }) => series))).toEqual(new Set(["Protocol A"]));
   });
 
-  test("says all of the conditions that vary", simulation, () => {
+  test("says all of the conditions that vary", () => {
     const runs = ["one", "two"].map((name) =>
       run(0, {
         varied: { topology: name },
@@ -129,7 +129,7 @@ describe("figures of a sweep", () => {
     expect(JSON.stringify(drawn[0]!.spec)).toContain('"type":"bar"');
   });
 
-  test("along rising load, latency over the throughput that was reached", simulation, () => {
+  test("along rising load, latency over the throughput that was reached", () => {
     const clients = { key: "clients", values: [1, 2, 4] };
     const drawn = figuresOf(
       sourceOf(
@@ -156,7 +156,7 @@ describe("figures of a sweep", () => {
     expect(JSON.stringify(spec)).toContain("median of 3 runs");
   });
 
-  test("where no number varies, the figures of each point", simulation, () => {
+  test("where no number varies, the figures of each point", () => {
     const drawn = figuresOf(sourceOf(swept([{ key: "mix", values: ["a", "b"] }], [{ mix: "a" }, { mix: "b" }]), []));
     expect(drawn.map(({ name }) => name)).toContain("throughput");
   });

@@ -4,7 +4,6 @@ import { sweepSummary } from "../../../src/report/terminal/sweep-summary.ts";
 import { summary } from "../../../src/report/terminal/summary.ts";
 import { unlikeOptions } from "../../../src/report/series/unlike-options.ts";
 import { figuresOf, notesNamed, resultOf, run, sectionsOf, sourceOf } from "../fixture.ts";
-import { simulation } from "../../support/kinds.ts";
 
 const runs = [
   run(0, { options: { asks: true, wait: 100, own: 1 } }),
@@ -45,7 +44,7 @@ test("the terminal says so once, of a run and of a sweep", () => {
   }
 });
 
-test("each figure says so, and the page", simulation, () => {
+test("each figure says so, and the page", () => {
   const source = sourceOf(resultOf(...runs));
   const text = "Protocol A and Protocol C have asks=true; Protocol B has asks=false";
   for (const { spec } of figuresOf(source)) expect(spec.description).toContain(text);

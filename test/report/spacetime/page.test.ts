@@ -5,7 +5,6 @@ import { numberedSteps, storyOf } from "../../../src/report/spacetime/story.ts";
 import { arrowStyle } from "../../../src/report/spacetime/style.ts";
 import type { TracedRun, TraceEvent } from "../../../src/hosts/sim/trace.ts";
 import { checkTitle } from "../../../src/report/verdict.ts";
-import { simulation } from "../../support/kinds.ts";
 
 /** Returns the page without its layout for phones. */
 const spacetimePage = (run: TracedRun, caption: Caption): string =>
@@ -234,7 +233,7 @@ describe("a space-time diagram", () => {
     expect(count(text, /class="shade "/g)).toBe(2);
   });
 
-  test("of a long run shows the part that ends in the violation, and says so", simulation, () => {
+  test("of a long run shows the part that ends in the violation, and says so", () => {
     const many = Array.from({ length: 1000 }, (_, i): TraceEvent => ({
       at: i * 1000,
       lane: 0,

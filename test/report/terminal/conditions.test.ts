@@ -29,7 +29,7 @@ test.each([
   expect(text).not.toMatch(omitted);
 });
 
-test("--verbose adds the options that the harness chose", simulation, async () => {
+test("--verbose adds the options that the harness chose", async () => {
   const text = header(await runsOf({ ...regions, set: ["timeoutScale=2"] }), [], "verbose");
   expect(text).toMatch(/requestTimeout=/);
   expect(text).not.toMatch(/aws-33/);

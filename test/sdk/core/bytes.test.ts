@@ -167,18 +167,14 @@ test("pieces that are taken stay as they were written, and their buffers hold li
   }
 });
 
-test(
-  "a text that is no ASCII, which is found out as it is written, is whole in a piece that moves to another buffer meanwhile",
-  simulation,
-  () => {
-    const writer = new Writer();
-    const texts = Array.from({ length: 50 }, (_, i) => `${"a".repeat(i % 25)}é`);
-    for (let piece = 0; piece < 500; piece++) {
-      for (const text of texts) writeText(writer, text);
-      const { bytes, start, end } = writer.take();
-      const reader = new Reader(bytes, start, end);
-      expect(texts.map(() => readText(reader))).toEqual(texts);
-      reader.expectDone();
-    }
-  },
-);
+test("a text that is no ASCII, which is found out as it is written, is whole in a piece that moves to another buffer meanwhile", () => {
+  const writer = new Writer();
+  const texts = Array.from({ length: 50 }, (_, i) => `${"a".repeat(i % 25)}é`);
+  for (let piece = 0; piece < 500; piece++) {
+    for (const text of texts) writeText(writer, text);
+    const { bytes, start, end } = writer.take();
+    const reader = new Reader(bytes, start, end);
+    expect(texts.map(() => readText(reader))).toEqual(texts);
+    reader.expectDone();
+  }
+});

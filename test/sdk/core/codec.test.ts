@@ -88,7 +88,7 @@ describe("a table of messages", () => {
     expect(() => encode(messages, { type: "pong" } as never)).toThrow(new TypeError("no such row: pong"));
   });
 
-  test("no string of bytes does anything but decode or raise a DecodeError", simulation, async () => {
+  test("no string of bytes does anything but decode or raise a DecodeError", async () => {
     await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 40 }), (random) => {
         expect(outcomeOf(random)).toMatch(/^(decoded|DecodeError)$/);

@@ -5,7 +5,6 @@ import { Writer } from "../../../src/sdk/core/bytes.ts";
 import { moved } from "../../../src/sdk/core/operation.ts";
 import { replyBytes, writeReply } from "../../../src/sdk/core/replies.ts";
 import { requestBytes, writeRequest } from "../../../src/sdk/core/request.ts";
-import { simulation } from "../../support/kinds.ts";
 
 const random = createRandom(1, "sizes");
 const oneOf = <T>(...all: T[]): T => all[random.below(all.length)]!;
@@ -19,7 +18,7 @@ const lengthOf = (write, message): number => {
   return writer.length;
 };
 
-test("of requests", simulation, () => {
+test("of requests", () => {
   for (let left = 1000; left > 0; left--) {
     const operation = { type: oneOf("get", "put", "swap", "delete"), key: key(), value: value() };
     const flag = { [oneOf("none", "multicast", "wantsVersions", "exclusive", "failedOver")]: true };
@@ -29,7 +28,7 @@ test("of requests", simulation, () => {
   }
 });
 
-test("of replies", simulation, () => {
+test("of replies", () => {
   for (let left = 1000; left > 0; left--) {
     const one = { ok: oneOf(true, false), value: oneOf(null, value()) };
     const result = oneOf(null, one, moved, { ok: true, results: [one] }, { ok: true, entries: [] });

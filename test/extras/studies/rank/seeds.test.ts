@@ -107,12 +107,12 @@ test("names break the last tie, in any order of the protocols", simulation, asyn
   expect(await firstChoices({ protocol: ["epaxos", "atlas"] }, latency)).toEqual(["atlas"]);
 });
 
-test("the seed does not order rows that look equal", simulation, async () => {
+test("the seed does not order rows that look equal", async () => {
   const { rows } = await ranked({ protocol: ["epaxos", "atlas"] }, cycling({ epaxos: [110.1], atlas: [110.3] }));
   expect(rows.map(({ protocol }) => protocol)).toEqual(["atlas", "epaxos"]);
 });
 
-test("a row is the run nearest to the medians, and its command replays that run", simulation, async () => {
+test("a row is the run nearest to the medians, and its command replays that run", async () => {
   const values = [
     [101, 300],
     [98, 300],
@@ -148,7 +148,7 @@ test("of equal losses, the region with the first name is the worst", simulation,
   }
 });
 
-test("only contenders get five seeds, and one unlucky seed does not rule a choice out", simulation, async () => {
+test("only contenders get five seeds, and one unlucky seed does not rule a choice out", async () => {
   const counts = new Map<unknown, number>();
   const { advice } = await ranked(
     { protocol: ["raft"] },
@@ -162,24 +162,20 @@ test("only contenders get five seeds, and one unlucky seed does not rule a choic
   expect(advice[0]).toContain("leader at us-east-1: 145 ms");
 });
 
-test(
-  "a protocol's choices are sifted with one seed, and its best gets five even if it is far behind",
-  simulation,
-  async () => {
-    const jobs = [];
-    const atSite = { "us-east-1": 290, "eu-west-1": 270, "ap-northeast-1": 280 };
-    await ranked({}, (job) => {
-      if (job.run.protocol.name !== "raft") return 80;
-      if (!job.plan.scenario) jobs.push(`${job.plan.typed.leader} ${job.run.seed}`);
-      return atSite[job.plan.typed.leader];
-    });
-    expect(jobs.toSorted((a, b) => a.localeCompare(b))).toEqual([
-      "ap-northeast-1 1",
-      ...[1, 2, 3, 4, 5].map((seed) => `eu-west-1 ${seed}`),
-      "us-east-1 1",
-    ]);
-  },
-);
+test("a protocol's choices are sifted with one seed, and its best gets five even if it is far behind", async () => {
+  const jobs = [];
+  const atSite = { "us-east-1": 290, "eu-west-1": 270, "ap-northeast-1": 280 };
+  await ranked({}, (job) => {
+    if (job.run.protocol.name !== "raft") return 80;
+    if (!job.plan.scenario) jobs.push(`${job.plan.typed.leader} ${job.run.seed}`);
+    return atSite[job.plan.typed.leader];
+  });
+  expect(jobs.toSorted((a, b) => a.localeCompare(b))).toEqual([
+    "ap-northeast-1 1",
+    ...[1, 2, 3, 4, 5].map((seed) => `eu-west-1 ${seed}`),
+    "us-east-1 1",
+  ]);
+});
 
 test(
   "a row that has missed the target gets more seeds only if it is the best of its protocol",

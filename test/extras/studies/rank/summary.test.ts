@@ -232,7 +232,7 @@ test("the header names options that are not at their defaults", simulation, asyn
   expect(linesOf(text).at(-1)).toMatchObject({ protocol: "raft", leader: "any", f: "2" });
 });
 
-test("advice warns of local reads, and there is none after a failed check or without replies", simulation, async () => {
+test("advice warns of local reads, and there is none after a failed check or without replies", async () => {
   const plan = await planFor({ protocol: ["raft"], sites: regions, set: ["reads=0.9"] });
   const forms = await byClosedForm(plan, ["local", "lease"]);
   expect(rankSummary([plan], forms).advice[1]).toMatch(

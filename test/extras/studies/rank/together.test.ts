@@ -134,7 +134,7 @@ test("a protocol's best choice gets all seeds although its first leaves the targ
   expect([most("epaxos"), most("raft")]).toEqual([3000, 1500].map((count) => expect.closeTo(count)));
 });
 
-test("of the losses that miss the target alike, the advice names the worst", simulation, async () => {
+test("of the losses that miss the target alike, the advice names the worst", async () => {
   const after = { "ap-northeast-1": { 100: 900, 214: 100 }, "us-east-1": { 150: 900, 213: 100 } };
   const { advice } = await ranked(target, ({ lost }) => after[lost] ?? withSlow(0));
   expect(advice[0]).toMatch(/to lose is us-east-1: .* Without us-east-1, the target is missed: 213 ms/);
@@ -147,19 +147,15 @@ test("a bound on a metric without a sampling error gets the most samples from th
   expect((await usualFor("response.max<1s")) / (await usualFor("response.p99<1s"))).toBeCloseTo(3, 2);
 });
 
-test(
-  "a first run that is far slower than its closed form is replaced, and all seeds get a fitting warm-up",
-  simulation,
-  async () => {
-    const { jobs } = await ranked({}, ({ plan }) => ({ 2000: Math.round((10 * plan.doubt.usual) / 2_000_000) }));
-    const [first, ...others] = jobs.filter(({ lost }) => !lost);
-    expect(first.plan.warmup).toBeLessThan(2_000_000);
-    expect(others.map(({ nth }) => nth)).toEqual([0, 1, 2, 3, 4]);
-    for (const { plan } of others) expect(plan.warmup).toBeGreaterThan(5 * 2_000_000);
-  },
-);
+test("a first run that is far slower than its closed form is replaced, and all seeds get a fitting warm-up", async () => {
+  const { jobs } = await ranked({}, ({ plan }) => ({ 2000: Math.round((10 * plan.doubt.usual) / 2_000_000) }));
+  const [first, ...others] = jobs.filter(({ lost }) => !lost);
+  expect(first.plan.warmup).toBeLessThan(2_000_000);
+  expect(others.map(({ nth }) => nth)).toEqual([0, 1, 2, 3, 4]);
+  for (const { plan } of others) expect(plan.warmup).toBeGreaterThan(5 * 2_000_000);
+});
 
-test("among fast reads, a run may go on until the few writes have their samples too", simulation, async () => {
+test("among fast reads, a run may go on until the few writes have their samples too", async () => {
   const { jobs } = await ranked({ protocol: ["craq"], set: ["reads=0.9"] }, () => ({ 20: 5000 }), ["lease"]);
   expect(jobs[0].plan.doubt.replies[1]).toBeGreaterThan(3 * 1500);
 });

@@ -99,7 +99,7 @@ describe("a published figure with ours beside it", () => {
     expect(reproductionFigure(figure)!.spec.title.subtitle).toContain("non-default options: f=2");
   });
 
-  test("words are cells", simulation, async () => {
+  test("words are cells", async () => {
     const svg = await toSvg(
       reproductionFigure(figureOf(point({ paper: "progress", ours: "unavailable", agrees: false })))!.spec,
     );

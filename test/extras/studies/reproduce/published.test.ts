@@ -60,7 +60,7 @@ const theories = async (id: string) => {
 const only = (points: readonly { theory: number }[] | undefined) => points!.map(({ theory }) => theory);
 
 describe("closed forms, computed before and apart from this code", () => {
-  it("SwiftPaxos, 13 regions", simulation, async () => {
+  it("SwiftPaxos, 13 regions", async () => {
     const { Paxos, "EPaxos, no conflicts": epaxos, "CURP, no conflicts": curp } = await theories("swiftpaxos-fig7a");
     expect([only(Paxos), only(epaxos), only(curp)]).toEqual([[237], [197], [205]]);
   });

@@ -5,7 +5,6 @@ import { phase } from "../../../../src/hosts/runtime/node/phase.ts";
 import { Shaping, shapingLimit } from "../../../../src/hosts/runtime/node/shaping.ts";
 import { FrameQueue, headerBytes } from "../../../../src/hosts/transport/frames.ts";
 import { settingsWith } from "../fixtures/settings.ts";
-import { simulation } from "../../../support/kinds.ts";
 
 const topology: Topology = {
   name: "skewed",
@@ -70,7 +69,7 @@ describe("a node's shaping", () => {
     expect(shaping.report()).toMatchObject({ transmitting: [0, 1000 + headerBytes, 0] });
   });
 
-  test("gives up a link that holds too much", simulation, () => {
+  test("gives up a link that holds too much", () => {
     const shaping = new Shaping(0, settingsWith({ topology }));
     const out = new FrameQueue();
     const lost: string[] = [];
