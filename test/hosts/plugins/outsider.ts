@@ -56,6 +56,7 @@ const files: Readonly<Record<string, string>> = {
   "node.py": "print(1)",
   "constant-f.js": `import primary from "${new URL("../runtime/fixtures/primary.ts", import.meta.url).href}";
     export default { ...primary, byzantineFaults: 1 };`,
+  "with-messages.js": workload("with-messages").replace("options: {}", "$&, messages: ['hello']"),
   "number.js": "export default 7;",
   "bad-option.js": workload("bad-option").replace("options: {}", "options: { a: 5 }"),
   "proto-option.js": workload("proto-option").replace(
