@@ -99,6 +99,9 @@ describe("loading", () => {
     await expect(loadProtocol(urlOf(path))).rejects.toThrow(message);
   });
 
+  test("accepts a workload that has messages of its own", async () =>
+    expect((await loadWorkload(urlOf("with-messages.js"))).name).toBe("with-messages"));
+
   test("does not take a workload for a protocol, nor the other way round", async () => {
     await expect(loadProtocol(urlOf("plain.js"))).rejects.toThrow(
       'is not a valid protocol: "title" has to be a line of text',
