@@ -287,6 +287,16 @@ longer: [{ at: { clients: 1 }, duration: 9s }]
     expect(points.map(({ plan }) => plan.duration / 1e6)).toEqual(seconds);
   });
 
+  it.each(["sim", "inproc"])(
+    "gives a scenario that starts after the longer time its own, with %s",
+    async (transport) => {
+      const scenario = join(folder, "late.yaml");
+      writeFileSync(scenario, "name: late\nsummary: x\nsteps: [{ at: 15s, isolate: leader }]\n");
+      const { points } = await planned([], { transport, scenario }, file(text));
+      expect(points.map(({ plan }) => plan.duration / 1e6)).toEqual([20, 20]);
+    },
+  );
+
   it("does not lengthen a live scenario beyond the default duration", async () => {
     const typed = { transport: "inproc", scenario: "leader-isolated" };
     const { points } = await planned([], typed, file(text.replace("9s", "11s")));
