@@ -41,8 +41,12 @@ export abstract class Command extends OclifCommand {
     process.stderr.write(`${wrapped(message)}\n`);
   }
 
+  protected jsonText(json: unknown): string {
+    return JSON.stringify(json, null, 2);
+  }
+
   protected override logJson(json: unknown): void {
-    process.stdout.write(JSON.stringify(json, null, 2));
+    process.stdout.write(this.jsonText(json));
     // Node reports no error if a disk fills up in the middle of a write, but it does for the next one.
     process.stdout.write("\n");
   }
